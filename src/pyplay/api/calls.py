@@ -1,7 +1,5 @@
 """The caller's side of the Python API: check the arguments, start `child`, and pass on what it reports."""
 
-from __future__ import annotations
-
 import datetime as dt
 import inspect
 import json
@@ -11,8 +9,9 @@ import subprocess
 import sys
 import tempfile
 import threading
+from collections.abc import Callable, Mapping
 from pathlib import PurePath
-from typing import IO, TYPE_CHECKING, Any, TypeAliasType, Unpack, get_origin, get_type_hints
+from typing import IO, Any, TypeAliasType, Unpack, get_origin, get_type_hints
 
 from pyplay.api.values import (
     ApplyOptions,
@@ -30,12 +29,8 @@ from pyplay.api.values import (
     StatusOptions,
     Words,
 )
+from pyplay.base.source.shapes import JsonObject
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import JsonObject
 
 _CALLERS_OWN = ("on_event", "cwd", "env", "cancel")
 _SELECTIONS = ("limit", "tags", "target", "inventory", "done")

@@ -4,16 +4,15 @@ It reads its options as JSON from standard input. To the descriptor in its last 
 each event, one of the kind `start` with the run's id, and a last one of the kind `end` unless the call has raised.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import sys
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.portable import allow_enough_open_files
+from pyplay.base.source.shapes import JsonValue
 from pyplay.cli.edge import run_guarded
 from pyplay.commands import plan_and_apply, regular_run
 from pyplay.report.dump import dump_utf8
@@ -21,12 +20,13 @@ from pyplay.report.records import result_record
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
 from pyplay.state.plan.render.plan_text import PlanText
-from pyplay.tasks.contract.events import Reporter
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import JsonValue
-    from pyplay.state.plan.model.schema import PlanDocument
-    from pyplay.tasks.contract.events import HostEnd, PlayStart, RunEnd, TaskStart, Warned
+from pyplay.tasks.contract.events import HostEnd, PlayStart, Reporter, RunEnd, TaskStart, Warned
+lazy from pyplay.commands.resumed_run import ResumeRequest, resume
+lazy from pyplay.commands.status import shared_applies
+lazy from pyplay.history.queries import parse_time
+lazy from pyplay.history.status import StatusFilter
+lazy from pyplay.run.fleet import status_of
+lazy from pyplay.state.plan.model.schema import PlanDocument
 
 
 class _Warnings(Reporter):
@@ -78,11 +78,6 @@ _STATUSES = ("ignored", "unreachable", "failed", "skipped", "changed")
 
 
 def _status(options: dict[str, Any], warnings: _Warnings) -> int:
-    from pyplay.commands.status import shared_applies  # noqa: PLC0415
-    from pyplay.history.queries import parse_time  # noqa: PLC0415  # the other calls need none of it
-    from pyplay.history.status import StatusFilter  # noqa: PLC0415
-    from pyplay.run.fleet import status_of  # noqa: PLC0415
-
     try:
         stale_before = parse_time(options["stale"]) if "stale" in options else None
     except ValueError as error:
@@ -109,8 +104,6 @@ def _serve(verb: str, descriptor: int) -> int:
     if verb == "run":
         code = regular_run.run(RunRequest.of(options), caller)
     elif verb == "resume":
-        from pyplay.commands.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # the other calls need none of it
-
         (run,) = options.pop("playbooks")
         names = {"start": "start", "limit": "limit", "done": "done", "check": "is_check", "yes": "is_confirmed"}
         own = {field: options.pop(name) for name, field in names.items() if name in options}

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import os
-import threading  # noqa: TC003  # `calls` reads these annotations
+import threading  # `calls` reads these annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
 from typing import Any, Literal, TypedDict
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.shapes import JsonObject, ResultView, Variables  # noqa: TC001  # `calls` reads these annotations
+from pyplay.base.source.shapes import JsonObject, ResultView, Variables  # `calls` reads these annotations
 
 type Path = str | os.PathLike[str]
 type Paths = Path | Sequence[Path]

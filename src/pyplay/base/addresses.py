@@ -1,7 +1,5 @@
 """Show an address that may have a login in it."""
 
-from __future__ import annotations
-
 import re
 
 _START = re.compile(r"(?P<scheme>[^:/?#@]*://)(?P<authority>[^/?#]*)(?P<path>[^?#]*)(?P<rest>.*)", re.DOTALL)

@@ -8,13 +8,9 @@ A third party's filter or test may have side effects, so it must not run in an e
 `before_side_effect` aborts such an evaluation before the first call.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+from typing import Any
 
 
 class _Attempt(list["Callable[[], None]"]):

@@ -12,11 +12,10 @@ With the standard decorator, a short playbook takes about a fifth longer on one 
 Python that this one has not been tested with, and if `PYPLAY_PLAIN_START` is set.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import os
 import sys
+from collections.abc import Callable
 from dataclasses import MISSING, Field, FrozenInstanceError
 from functools import cache
 from operator import attrgetter
@@ -31,8 +30,6 @@ __all__ = ["dataclass", "replace"]
 _Field: Any = Field  # Any, because pyright does not know all its members
 _EMPTY_LITERALS: dict[Any, str] = {dict: "{}", list: "[]"}
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 NEWEST_TESTED_PYTHON = (3, 15)
 

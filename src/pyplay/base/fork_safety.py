@@ -4,8 +4,6 @@ Only the forking thread exists in the child. A lock that another thread held at 
 what it guarded stays half done. So `fork` first takes every `ForkSafeLock` and waits for the imports of other threads.
 """
 
-from __future__ import annotations
-
 import _imp  # the lock that `os.fork` takes too; the standard library has no public name for it
 import os
 import sys
@@ -13,11 +11,8 @@ import time
 import warnings
 from contextlib import ExitStack
 from threading import RLock, get_ident
-from typing import TYPE_CHECKING
+from types import FrameType
 from weakref import WeakSet
-
-if TYPE_CHECKING:
-    from types import FrameType
 
 __all__ = ["ForkSafeLock", "fork"]
 

@@ -3,8 +3,6 @@
 Source: the specification of Git LFS, "The Pointer".
 """
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,12 +1,12 @@
 """What the controller asks of the operating system, where Linux, macOS and the BSDs answer differently."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import resource
 import time
 from contextlib import suppress
+lazy import pwd
+lazy import tempfile
 
 USUAL_OPEN_FILES = 1024  # Linux's default; that of macOS is 256
 RAISED_OPEN_FILES = 10240  # the most that macOS always grants
@@ -43,8 +43,6 @@ def name_the_user() -> None:
     has_name = any(map(os.environ.get, ("LOGNAME", "USER", "LNAME", "USERNAME")))
     if has_name and "HOME" in os.environ:
         return
-    import pwd  # noqa: PLC0415  # a login sets both
-
     try:
         pwd.getpwuid(os.getuid())
     except KeyError:
@@ -77,8 +75,6 @@ def anonymous_file(label: str) -> int:
     """Return the descriptor of a new file without a path, in memory if possible. `label` only helps debugging."""
     if hasattr(os, "memfd_create"):
         return os.memfd_create(label)
-    import tempfile  # noqa: PLC0415  # rarely needed, and slow to import
-
     with tempfile.TemporaryFile() as stream:
         return os.dup(stream.fileno())
 

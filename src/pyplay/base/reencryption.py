@@ -7,12 +7,9 @@ from __future__ import annotations
 
 import re
 from base64 import b64decode, b64encode
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-from pyplay.base.user_key import DecryptionError
-
-if TYPE_CHECKING:
-    from pyplay.base.user_key import Key
+from pyplay.base.user_key import DecryptionError, Key
 
 _BASE64 = re.compile(r"[A-Za-z0-9+/]{38,}={0,2}")  # a shorter text has no room for the nonce and the tag
 

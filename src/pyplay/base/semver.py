@@ -1,7 +1,5 @@
 """The order of semantic versions. Source: Semantic Versioning 2.0.0 (semver.org), section 11."""
 
-from __future__ import annotations
-
 SortKey = tuple[int, int, int, tuple[object, ...]]
 
 

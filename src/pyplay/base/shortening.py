@@ -1,7 +1,5 @@
 """Shorten a text for a message, so that the reader can tell that it was cut. Mask secrets first."""
 
-from __future__ import annotations
-
 from itertools import takewhile
 
 

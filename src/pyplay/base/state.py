@@ -1,13 +1,8 @@
 """What pyplay remembers between runs for one user: its directory, and names that sort by time."""
 
-from __future__ import annotations
-
 import os
 import time
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+from collections.abc import Mapping
 
 
 def state_directory(environ: Mapping[str, str]) -> str:

@@ -1,7 +1,5 @@
 """Who runs pyplay."""
 
-from __future__ import annotations
-
 import getpass
 import os
 

@@ -4,21 +4,18 @@ The key is stored apart from the data that it protects: in the
 environment variable `PYPLAY_KEY`, or in a file that only its owner can read.
 """
 
-from __future__ import annotations
-
 import hmac
 import os
 import shlex
+from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy import tempfile
+
+lazy from cryptography.exceptions import InvalidTag
+lazy from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 from pyplay.base.diagnostics.errors import AuthorError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
 KEY_VARIABLE, KEY_FILE_VARIABLE = "PYPLAY_KEY", "PYPLAY_KEY_FILE"
 
@@ -61,8 +58,6 @@ class Key:
     def decrypt(self, encrypted: bytes, label: str = "") -> bytes:
         """Return the data that `encrypt` was given. Raises DecryptionError."""
         # imported late, because signing works without it
-        from cryptography.exceptions import InvalidTag  # noqa: PLC0415
-
         try:
             return self._cipher().decrypt(encrypted[:_NONCE_BYTES], encrypted[_NONCE_BYTES:], label.encode())
         except (InvalidTag, ValueError) as error:
@@ -77,8 +72,6 @@ class Key:
         return Key(self.decrypt(wrapped, "key"))
 
     def _cipher(self) -> AESGCM:
-        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # noqa: PLC0415  # signing works without it
-
         return AESGCM(self._mac(b"cipher"))
 
     def _mac(self, data: bytes) -> bytes:
@@ -113,8 +106,6 @@ def ensure_key_file(path: Path) -> Key:
 
 
 def _create(path: Path) -> Key:
-    import tempfile  # noqa: PLC0415  # slow to load, and needed once
-
     try:
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         with tempfile.NamedTemporaryFile("w", dir=path.parent) as file:

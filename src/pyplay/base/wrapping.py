@@ -8,13 +8,10 @@ from __future__ import annotations
 import os
 import re
 import unicodedata
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from typing import TextIO
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import TextIO
 
 _MIN_COLUMNS = 40  # in a narrower terminal, indented text would have no room
 _HANGING_INDENT = 4

@@ -1,11 +1,11 @@
 """The `--version` option. Under an Ansible program name such as `ansible-playbook`, it uses ansible-core's format."""
 
-from __future__ import annotations
-
 import os
 import sys
 from contextlib import suppress
 from typing import Any
+lazy from importlib.metadata import PackageNotFoundError, version
+lazy from pathlib import Path
 
 import click
 
@@ -14,14 +14,14 @@ from pyplay.base.state import state_directory
 from pyplay.cli import options as o
 from pyplay.cli.names import Program
 from pyplay.remote.module_utils.core_version import COMPATIBLE
+lazy from pyplay.base.config.settings import load_settings
+lazy from pyplay.language.collections.ansible_package import package_directories
 
 _LINTER_ENVIRONMENT = {"ANSIBLE_DEVEL_WARNING": "false", "ANSIBLE_VERBOSE_TO_STDERR": "True"}
 
 
 def version_text() -> str:
     """Return pyplay's version, its Ansible compatibility, and where it runs from."""
-    from pyplay.language.collections.ansible_package import package_directories  # noqa: PLC0415  # only here
-
     python = f"{sys.version.split()[0].rstrip('+')} ({sys.executable})"
     return "\n".join(
         [
@@ -40,8 +40,6 @@ def ansible_version_text(program: Program) -> str:
     Tools that wrap Ansible parse the first line, `config file`, `executable location`, and the interpreter at the end
     of `python version`. pyplay adds only the last line. Source: observed with ansible-core 2.21.
     """
-    from pyplay.base.config.settings import load_settings  # noqa: PLC0415  # only this format needs the settings
-
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # load_settings takes a str
     location = _editor_directory() if program.name == "ansible" else _package_directory()
     return "\n".join(
@@ -61,8 +59,6 @@ def ansible_version_text(program: Program) -> str:
 
 
 def _version(distribution: str) -> str:
-    from importlib.metadata import PackageNotFoundError, version  # noqa: PLC0415  # takes 12 ms to import
-
     try:
         return version(distribution)
     except PackageNotFoundError:  # run from a source tree that is not installed
@@ -75,8 +71,6 @@ def _package_directory() -> str:
 
 def _editor_directory() -> str:
     """Return the directory in which editors find the descriptions of the built-in modules. Create it if needed."""
-    from pathlib import Path  # noqa: PLC0415  # takes 3 ms to import
-
     directory = Path(state_directory(os.environ), f"editor-{VERSION}")
     with suppress(OSError):  # the version is wanted in a read-only home, too
         if not directory.is_dir():

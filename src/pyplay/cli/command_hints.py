@@ -1,18 +1,13 @@
 """Hints for commands and arguments that are misspelt, misplaced, or written as in Ansible or Terraform."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 import click
 
 from pyplay.base.diagnostics.suggest import nearest, shell_word
 from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
 from pyplay.cli.usage import HintedUsageError, command_line
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _VALIDATE = "to check a playbook for errors, run `pyplay PLAYBOOK --syntax-check`"
 _INSTALL = "to install roles and collections, run `pyplay install -r requirements.yml`"

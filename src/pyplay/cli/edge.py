@@ -11,14 +11,13 @@ The exit codes are the same as ansible-core's:
 - 250: a bug in pyplay
 """
 
-from __future__ import annotations
-
 import errno
 import importlib
 import os
 import sys
+from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING
+lazy import traceback
 
 import click
 
@@ -45,11 +44,13 @@ from pyplay.cli.options import argument_positions, has_unknown_option
 from pyplay.cli.streams import should_colour, silence
 from pyplay.cli.usage import Context, HintedUsageError
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.executor.zygote import Zygote
+lazy from pyplay.base.diagnostics.bugs import describe_crash, is_out_of_resources
+lazy from pyplay.base.source.decoding import decode
+lazy from pyplay.base.source.inputs import read_bytes
+lazy from pyplay.base.source.vault import VAULT_ERROR_CODES
+lazy from pyplay.cli import command_hints
+lazy from pyplay.cli.command_hints import argument_hint
+lazy from pyplay.executor.zygote import Zygote
 
 BUG = 250
 
@@ -87,9 +88,6 @@ def _is_command(word: str) -> bool:
 
 def _is_playbook(path: str) -> bool:
     """Whether a file is encrypted or starts as a list. A mistake further down is for the run to report."""
-    from pyplay.base.source.decoding import decode  # noqa: PLC0415  # keeps start-up fast
-    from pyplay.base.source.inputs import read_bytes  # noqa: PLC0415
-
     try:
         lines = map(str.strip, decode(read_bytes(path), path).splitlines())
     except OSError, AuthorError:
@@ -105,8 +103,6 @@ def _check_playbook_arguments(arguments: list[str], command: click.Command) -> N
     if asks_for_information and positions[:1] != [0]:
         return
     if not all(os.path.isfile(arguments[index]) for index in positions):  # noqa: PTH113  # str paths
-        from pyplay.cli import command_hints  # noqa: PLC0415  # keeps start-up fast
-
         try:
             command_hints.check_playbook_arguments(arguments, positions)
         except HintedUsageError as error:
@@ -163,8 +159,6 @@ def _report_usage_error(error: click.ClickException, program: Program | None) ->
         with suppress(OSError):
             error.show()
         return
-    from pyplay.cli.command_hints import argument_hint  # noqa: PLC0415  # only needed for errors
-
     context = getattr(error, "ctx", None)
     called = context.command_path if context is not None else "pyplay"
     if isinstance(error, HintedUsageError):
@@ -182,8 +176,6 @@ def _code_of(error: PyplayError) -> str:
 
 
 def _exit_code_of(error: AuthorError) -> int:
-    from pyplay.base.source.vault import VAULT_ERROR_CODES  # noqa: PLC0415  # only needed for errors
-
     if all(diagnostic.code in VAULT_ERROR_CODES for diagnostic in error.diagnostics):
         return 1
     if isinstance(error, (PlaybookError, TemplateError)):
@@ -194,16 +186,12 @@ def _exit_code_of(error: AuthorError) -> int:
 def _report_unexpected(error: Exception, name: str) -> int:
     if is_out_of_memory(error):
         free_memory(error)  # even the next import needs some
-    from pyplay.base.diagnostics.bugs import describe_crash, is_out_of_resources  # noqa: PLC0415  # only if something broke
-
     message, help_ = describe_crash(error)
     _print_error(error_line(name, "refused" if is_out_of_resources(error) else "bug", message))
     _print_error(f"  = help: {help_}")
     if is_out_of_resources(error):
         return 1
     if any(word.startswith("-vvv") for word in sys.argv):
-        import traceback  # noqa: PLC0415  # keeps start-up fast
-
         traceback.print_exception(error)
     return BUG
 

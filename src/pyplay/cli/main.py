@@ -5,21 +5,15 @@ parallel, `main` first forks the *zygote*, a process that imports the workers' m
 rest of the command line code is imported only after that fork.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.portable import allow_enough_open_files, name_the_user, usable_cpus
 from pyplay.cli.names import interrupt_message, will_run
 from pyplay.cli.streams import open_missing
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.executor.zygote import Zygote
+lazy from pyplay.executor.zygote import Zygote
 
 _GC_THRESHOLD = 100_000
 """New objects between two garbage collections. Start-up makes fewer, and no garbage, so it is never interrupted."""

@@ -5,16 +5,10 @@ selects the command, and `--version`, usage lines and errors have the format tha
 Molecule, ansible-lint and ansible-runner parse.
 """
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.executor.zygote import Zygote
-
+lazy from pyplay.executor.zygote import Zygote
 
 _TABLE = (  # columns: the command, its Ansible program, whether `cli.main` forks the zygote for it
     ("adhoc", "ansible", True),

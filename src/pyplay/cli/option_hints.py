@@ -4,10 +4,8 @@ Terraform's options have one dash. Read as short options, many would be valid an
 `-o ut=plan`, and `-check` is `-c heck`. So these are rejected before the command line is parsed.
 """
 
-from __future__ import annotations
-
 import importlib
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 import click
 
@@ -15,10 +13,7 @@ from pyplay.base.diagnostics.suggest import nearest
 from pyplay.cli.names import COMMANDS, Program
 from pyplay.cli.usage import HintedUsageError
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    Options = Mapping[str, click.Option]  # by each of their names
+type Options = Mapping[str, click.Option]  # by each of their names
 
 _EQUIVALENTS = {
     "ask-su-pass": ("--ask-become-pass",),

@@ -1,21 +1,18 @@
 """The command line options that several commands share, and their conversion to values."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from pyplay.base.diagnostics.deprecated import ADHOC_OPTIONS, OPTIONS, deprecated
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.cli.names import Program
 from pyplay.cli.usage import Context, HintedUsageError, command_line, summary_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.run.request import Caller, RunRequest
+lazy from pyplay.cli.command_hints import unknown_subcommand
+lazy from pyplay.cli.option_hints import check_option
+lazy from pyplay.run.request import Caller, RunRequest
 
 _DEPRECATED_KEY = "pyplay.deprecated"
 _GENERAL = "Options"
@@ -182,8 +179,6 @@ class Group(click.Group):
     ) -> tuple[str | None, click.Command | None, list[str]]:
         """Return the subcommand that `args` start with. Raises UsageError with a hint if there is none."""
         if self.get_command(ctx, args[0]) is None and not ctx.resilient_parsing:
-            from pyplay.cli.command_hints import unknown_subcommand  # noqa: PLC0415  # only needed for errors
-
             raise unknown_subcommand(args[0], [*self._shown_commands()], ctx)
         return super().resolve_command(ctx, args)
 
@@ -196,8 +191,6 @@ def _check_options(args: Sequence[str], context: click.Context) -> None:
         word = args[index]
         is_usual = word.partition("=")[0] in options or word.rstrip("v") == "-" or word == "-help"
         if word.startswith("-") and not is_usual and not context.resilient_parsing:
-            from pyplay.cli.option_hints import check_option  # noqa: PLC0415  # most command lines do not need it
-
             check_option(word, options, context)
 
 
@@ -241,8 +234,6 @@ def running_program() -> Program:
 
 def caller(params: Mapping[str, Any]) -> Caller:
     """Return what the current command brings along to a request. `params` are its options."""
-    from pyplay.run.request import Caller  # noqa: PLC0415  # --help and --version need none of it
-
     program = running_program()
     return Caller(
         core_form=program.is_ansible,
@@ -254,8 +245,6 @@ def caller(params: Mapping[str, Any]) -> Caller:
 
 def request(params: Mapping[str, Any]) -> RunRequest:
     """Return the request among the current command's options."""
-    from pyplay.run.request import RunRequest  # noqa: PLC0415  # --help and --version need none of it
-
     return RunRequest.of(params)
 
 

@@ -3,13 +3,14 @@
 If one of them were left closed, the next file that is opened would get its file descriptor and receive pyplay's output.
 """
 
-from __future__ import annotations
-
 import codecs
 import io
 import os
 import sys
 from typing import Any, TextIO
+lazy import json
+
+lazy from pyplay.base.source.booleans import read_boolean
 
 BYTES_OR_ESCAPES = "pyplay-bytes-or-escapes"
 JSON_ESCAPES = "pyplay-json-escapes"
@@ -53,8 +54,6 @@ def _allow_unencodable(stream: object) -> None:
 
 
 def _json_escapes(error: UnicodeError) -> tuple[str, int]:
-    import json  # noqa: PLC0415  # rarely needed
-
     if not isinstance(error, UnicodeEncodeError):
         raise error
     return json.dumps(error.object[error.start : error.end])[1:-1], error.end
@@ -93,8 +92,6 @@ def silence(stream: TextIO) -> None:
 
 def should_colour(stream: TextIO) -> bool:
     """Whether to colour `stream` without reading the settings, which may be faulty. The environment decides."""
-    from pyplay.base.source.booleans import read_boolean  # noqa: PLC0415  # rarely needed
-
     if read_boolean(os.environ.get("ANSIBLE_FORCE_COLOR")):
         return True
     forbidden = os.environ.get("NO_COLOR") or read_boolean(os.environ.get("ANSIBLE_NOCOLOR"))

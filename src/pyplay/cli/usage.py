@@ -1,15 +1,11 @@
 """What commands and groups of commands share: the layout of their help, and usage errors with a hint."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Iterator
+from typing import Any
 
 import click
 
 from pyplay.base.diagnostics.suggest import shell_word
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 _UNBREAKABLE_HYPHEN = "\u2011"
 _SIGNS_OF_SECRETS = ("=", "{", "://")

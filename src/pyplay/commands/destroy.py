@@ -1,23 +1,17 @@
 """The commands `pyplay destroy` and `plan --destroy`, and the apply of such a plan."""
 
-from __future__ import annotations
-
 from contextlib import closing
-from typing import TYPE_CHECKING
 
 from pyplay.commands.drift import check_drift_again, read_after_removals
 from pyplay.commands.lockouts import guarding_logins
 from pyplay.commands.reverting import add_departed_hosts, end_command, open_command
+from pyplay.run.console import Console
+from pyplay.run.project import Project
+from pyplay.run.request import Caller, RunRequest
 from pyplay.state.plan.model.basis import stale_reasons
 from pyplay.state.plan.model.steps import Basis, Plan
 from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
-from pyplay.state.removal.api import open_destroy, refuse_stale
-
-if TYPE_CHECKING:
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.request import Caller, RunRequest
-    from pyplay.state.removal.api import DestroyOperation
+from pyplay.state.removal.api import DestroyOperation, open_destroy, refuse_stale
 
 
 def destroy(request: RunRequest, caller: Caller, *, auto_approve: bool) -> int:

@@ -1,9 +1,8 @@
 """`pyplay drift`, and the drift checks that follow an undo, a destroy or a prune."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Sequence
 from contextlib import closing, suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -15,7 +14,10 @@ from pyplay.ledger.kinds.projects import PROJECTS
 from pyplay.ledger.lock_names import conflicting_locks, scope_lock
 from pyplay.ledger.locks import describe, locks_of_others
 from pyplay.ledger.model import CONTROLLER
+from pyplay.ledger.store.sql import Ledger
+from pyplay.run.console import Console
 from pyplay.run.fleet import drifted_hosts
+from pyplay.run.project import Project
 from pyplay.run.status_notes import of_drift
 from pyplay.state.inspection.drift_check import DriftCheck
 from pyplay.state.recording.controller.done_commands import replacing_command_paths
@@ -23,14 +25,7 @@ from pyplay.state.recording.controller.hosts import resolve_intents
 from pyplay.state.recording.controller.last_declared import is_given_up
 from pyplay.state.recording.controller.opening import key_problem, locks_of, open_ledger, stack_of
 from pyplay.state.recording.controller.refresh import Refresh
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.removal.api import Remover
+lazy from pyplay.state.removal.api import Remover
 
 
 def masked_drift(project: Project, *, accepted: Sequence[str] | None, diffs: bool) -> dict[str, Any]:

@@ -4,11 +4,9 @@ Going on would then mix the old run's values into the newer state. The history k
 the team's if it is shared. The ledger knows of all that it has recorded. A source that cannot be read is named.
 """
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterator, Mapping
 from contextlib import closing
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
@@ -18,11 +16,7 @@ from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import ACTION
 from pyplay.resume.dry_run import Findings
 from pyplay.state.recording.controller.opening import open_ledger
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 _UNKNOWN = "so pyplay cannot check whether later runs changed the same hosts"
 

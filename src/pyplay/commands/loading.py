@@ -1,14 +1,8 @@
 """Load the playbooks of a run, a plan or an apply."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.base.diagnostics.errors import PlaybookError
-
-if TYPE_CHECKING:
-    from pyplay.run.project import Project
-    from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 
 def load(project: Project, *, run: bool = True) -> list[LoadedPlaybook]:

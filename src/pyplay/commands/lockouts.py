@@ -1,27 +1,23 @@
 """Take an apply or a destroy back on the machines that it has locked pyplay out of, over the open connections."""
 
-from __future__ import annotations
-
+from collections.abc import Generator, Sequence
 from contextlib import closing, contextmanager
 from copy import copy
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.state import timed_name
 from pyplay.ledger.errors import LedgerError
 from pyplay.report.shown import join_names
+from pyplay.run.console import Console
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.lockout.login_guard import UNDO, LoginGuard
 from pyplay.state.recording.controller.opening import open_ledger, uses_ledger
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
-
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.commands.reverting import carry_out_undo
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.removal.api import open_lockout_undo
 
 
 @contextmanager
@@ -59,9 +55,6 @@ def _take_back(
     """Undo the run of `project` on the machines that are locked out. That is a run of its own."""
     if not guard.locked_out:
         return
-    from pyplay.commands.reverting import carry_out_undo  # noqa: PLC0415  # few applies need these
-    from pyplay.state.removal.api import open_lockout_undo  # noqa: PLC0415
-
     guard.begin_undo(regular_mode())
     name, project = project.run_id, _for_undo(project)
     console.write_note(f"Undoing run {name} on {join_names(sorted(guard.undoing))}, over the existing connection.\n")

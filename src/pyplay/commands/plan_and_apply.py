@@ -7,9 +7,10 @@ stores one, and `carry_out` applies it. The two halves are imported only when th
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass, replace
@@ -18,32 +19,42 @@ from pyplay.base.diagnostics.model import Severity
 from pyplay.base.user_key import ensure_key, find_key
 from pyplay.commands.loading import load
 from pyplay.executor.spare import SpareWorkers
+from pyplay.ledger.model import LedgerEntry
 from pyplay.report.names import MACHINE_READABLE, select_reporters
 from pyplay.report.shown import one_line
+from pyplay.run.console import Console
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_for_planning, open_project
-from pyplay.run.request import RunRequest
+from pyplay.run.project import Project
+from pyplay.run.request import Caller, RunRequest
 from pyplay.state.plan.file.overrides import request_of
+from pyplay.state.plan.model.steps import HostStatus, Plan
 from pyplay.state.plan.render.approval import check_can_ask, is_approved
 from pyplay.state.plan.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
+lazy from pyplay.commands.destroy import plan_destroy
+lazy from pyplay.commands.drift import check_drift_again
+lazy from pyplay.commands.lockouts import guarding_logins
+lazy from pyplay.commands.stored_revisions import add_to_playset, supplied, warn_if_rolled_back
+lazy from pyplay.ledger.locks import Locks
+lazy from pyplay.state.apply.controller.run_apply import apply_plan
+lazy from pyplay.state.apply.controller.stale_plan import EarlyLocks
+lazy from pyplay.state.apply.controller.summary import warn_of_new_hosts
+lazy from pyplay.state.apply.worker.task_checks import ApplyOptions
+lazy from pyplay.state.plan.file.plan_file import read_proposal
+lazy from pyplay.state.plan.model.records import Proposal
+lazy from pyplay.state.plan.model.schema import PlanDocument
+lazy from pyplay.state.plan.snapshot import capture, recorder
+lazy from pyplay.state.plan.snapshot.capture import replaying
+lazy from pyplay.state.plan.snapshot.recorder import Recorder
+lazy from pyplay.state.plan.snapshot.supplied import inputs_digest
+lazy from pyplay.state.predict.controller import create_plan
+lazy from pyplay.state.recording.controller.opening import key_problem, open_ledger
+lazy from pyplay.state.recording.controller.sources import lost_sources
+lazy from pyplay.state.recording.edit.importing import record_existing
+lazy from pyplay.state.removal.api import Reverts, report_left_access
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
-
-    from pyplay.ledger.locks import Locks
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.request import Caller
-    from pyplay.state.apply.controller.stale_plan import EarlyLocks
-    from pyplay.state.plan.model.records import Proposal
-    from pyplay.state.plan.model.schema import PlanDocument
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.state.plan.snapshot.recorder import Recorder
-    from pyplay.state.removal.api import Reverts
-
-    Watch = Callable[[Project, Console], None]  # records the run of a project in the history
+type Watch = Callable[[Project, Console], None]  # records the run of a project in the history
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -112,8 +123,6 @@ def plan(request: PlanRequest, caller: Caller) -> Planned:
 
 
 def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
-    from pyplay.state.predict.controller import create_plan  # noqa: PLC0415
-
     if request.out is None:  # a plan that is never applied needs no snapshot
         project, console = open_for_planning(replace(request.run, only_shown=True), caller)
         watch(project, console)
@@ -143,9 +152,6 @@ def _check_with_ledger(project: Project, made: Plan) -> bool:
     """Warn of what would make the apply of `made` be refused. Return whether the ledger would accept its key."""
     if made.ledger is None or made.destroys:
         return True
-    from pyplay.state.recording.controller.opening import key_problem, open_ledger  # noqa: PLC0415
-    from pyplay.state.recording.controller.sources import lost_sources  # noqa: PLC0415
-
     with closing(open_ledger(project)) as ledger:
         problem = key_problem(ledger)
         lost = lost_sources(project, ledger, made.ledger.stack, made.ledger)
@@ -163,11 +169,7 @@ def _make(
     rollback: Rollback | None = None,
 ) -> Plan:
     if destroy:
-        from pyplay.commands.destroy import plan_destroy  # noqa: PLC0415
-
         return plan_destroy(project, console)
-    from pyplay.state.predict.controller import create_plan  # noqa: PLC0415
-
     playbooks = load(project)
     if early_locks is not None:
         early_locks.take(project)
@@ -178,8 +180,6 @@ def _make(
     if rollback is not None:
         return rollback.reverts.added_to(made, project, console)
     if made.ledger is not None and made.ledger.lineage:
-        from pyplay.commands.stored_revisions import warn_if_rolled_back  # noqa: PLC0415
-
         warn_if_rolled_back(project, made.ledger)
     return made
 
@@ -216,8 +216,6 @@ def plan_and_apply(
     run: RunRequest, request: ApplyRequest, caller: Caller, watch: Watch, rollback: Rollback | None = None
 ) -> int | None:
     """Return the exit code of the apply, or None if the user declines the plan. Raises AuthorError."""
-    from pyplay.state.apply.controller.stale_plan import EarlyLocks  # noqa: PLC0415
-
     is_preview = rollback is not None and rollback.is_preview
     if not (request.auto_approve or is_preview):
         check_can_ask(run.playbooks)
@@ -254,8 +252,6 @@ def plan_and_apply(
 
 
 def _preview_code(made: Plan) -> int:
-    from pyplay.state.plan.model.steps import HostStatus  # noqa: PLC0415
-
     if any(host.status is HostStatus.UNREACHABLE for host in made.hosts.values()):
         return 4
     return 0 if made.is_complete else 2
@@ -265,9 +261,6 @@ def import_existing(
     request: RunRequest, caller: Caller, *, patterns: Sequence[str], own: bool
 ) -> tuple[Plan, list[LedgerEntry]]:
     """Plan `request`, and record the resources that exist already. Return the plan and their entries."""
-    from pyplay.state.apply.controller.stale_plan import EarlyLocks  # noqa: PLC0415
-    from pyplay.state.recording.edit.importing import record_existing  # noqa: PLC0415
-
     with EarlyLocks("ledger import") as early:
         proposal, project, _ = propose(replace(request, skip_unchanged=False), replace(caller, zygote=None), early)
         return proposal.plan, record_existing(project, proposal.plan, early.locks, patterns=patterns, own=own)
@@ -287,10 +280,6 @@ def propose(
 
     If `early_locks` is given, the hosts are locked in the ledger before planning starts.
     """
-    from pyplay.state.plan.model.records import Proposal  # noqa: PLC0415
-    from pyplay.state.plan.snapshot import capture, recorder  # noqa: PLC0415
-    from pyplay.state.predict.controller import create_plan  # noqa: PLC0415
-
     reads = rollback.reads() if rollback else recorder.Recorder()
     with reads.installed():
         project, console = open_for_planning(request, caller, earlier=rollback and rollback.earlier)
@@ -306,16 +295,12 @@ def propose(
 
 def restore(path: str) -> Proposal:
     """Read the proposal in a plan file. Raises AuthorError if the file cannot be verified with the user's key."""
-    from pyplay.state.plan.file.plan_file import read_proposal  # noqa: PLC0415
-
     return read_proposal(path, find_key(os.environ))
 
 
 @contextmanager
 def reopened(proposal: Proposal, opening: Callable[[], tuple[Project, Console]]) -> Generator[tuple[Project, Console]]:
     """Yield the project that `opening` returns. Within the block, it reads what the plan of `proposal` read."""
-    from pyplay.state.plan.snapshot.capture import replaying  # noqa: PLC0415
-
     with replaying(proposal.snapshot, proposal.plan, proposal.options["playbooks"]) as replay:
         project, console = opening()
         replay.use_vault(project.vault)
@@ -340,14 +325,6 @@ def carry_out(
     If the proposal was made by the same command, pass its project as `earlier` and its ledger locks as `locks`.
     A rollback passes its `reverts`.
     """
-    from pyplay.commands.lockouts import guarding_logins  # noqa: PLC0415
-    from pyplay.commands.stored_revisions import add_to_playset, supplied  # noqa: PLC0415
-    from pyplay.state.apply.controller.run_apply import apply_plan  # noqa: PLC0415
-    from pyplay.state.apply.controller.summary import warn_of_new_hosts  # noqa: PLC0415
-    from pyplay.state.apply.worker.task_checks import ApplyOptions  # noqa: PLC0415
-    from pyplay.state.plan.snapshot.supplied import inputs_digest  # noqa: PLC0415
-    from pyplay.state.removal.api import report_left_access  # noqa: PLC0415
-
     options = ApplyOptions(
         strict=request.strict,
         allow_newer=request.allow_newer,
@@ -398,8 +375,5 @@ def _check_removed_for_drift(project: Project, console: Console, plan: Plan) -> 
     """Update the drift in the status. No task looks at a resource that was pruned or superseded, so none ends it."""
     if plan.ledger is None or not (plan.orphans.unwanted or plan.orphans.has_work):
         return
-    from pyplay.commands.drift import check_drift_again  # noqa: PLC0415
-    from pyplay.state.recording.controller.opening import open_ledger  # noqa: PLC0415
-
     with closing(open_ledger(project)) as ledger:
         check_drift_again(project, console, ledger, plan.ledger.stack, plan.hosts)

@@ -1,9 +1,8 @@
 """The early zygote of a command that plans, applies or records. See `executor.preload`."""
 
-from __future__ import annotations
-
 from pyplay.executor.preload import import_all, load, load_shared, unpack
 from pyplay.executor.zygote import Zygote
+lazy from pyplay.executor.worker_setup import load_for_hosts
 
 LEDGER = ("pyplay.ledger.key", "pyplay.ledger.store.sql", "pyplay.state.recording.worker.ledger_view")
 """Modules that the controller and the workers both need in a run with a ledger."""
@@ -56,6 +55,4 @@ def _load_for_plan() -> None:
 
 
 def _load_ssh() -> None:
-    from pyplay.executor.worker_setup import load_for_hosts  # noqa: PLC0415  # only after `load`
-
     load_for_hosts(contacts_host=True, connects=True)

@@ -1,13 +1,16 @@
 """A regular run with the setting `ledger = always`, which records its changes in the ledger."""
 
-from __future__ import annotations
-
+from collections.abc import Generator, Sequence
 from contextlib import closing, contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.executor.zygote import Zygote
+from pyplay.run.console import Console
+from pyplay.run.project import Project
 from pyplay.run.runs import start_workers
 from pyplay.run.worker_session import WorkerSession
+from pyplay.scheduler.context import Observer
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.recording.controller.hosts import hosts_of, resolve_intents, review_machines
 from pyplay.state.recording.controller.opening import (
@@ -19,15 +22,7 @@ from pyplay.state.recording.controller.rebuilt_hosts import forget_rebuilt
 from pyplay.state.recording.controller.recorded_runs import Recording, join_stack
 from pyplay.state.recording.controller.run_scans import RunScans
 from pyplay.state.removal.api import restricting_option
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
-
-    from pyplay.executor.zygote import Zygote
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 
 @contextmanager

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
@@ -14,30 +15,24 @@ from pyplay.commands.later_changes import risks_of_later_runs
 from pyplay.commands.loading import load
 from pyplay.commands.regular_run import run_loaded, work_in_ledger
 from pyplay.resume import checkpoint_files, routes
-from pyplay.resume.checkpoint import open_file
-from pyplay.resume.configuration import restore
+from pyplay.resume.checkpoint import CheckpointFile, open_file
+from pyplay.resume.configuration import Restored, restore
 from pyplay.resume.dry_run import DryRun, Findings
 from pyplay.resume.fingerprints import environment_digests
 from pyplay.resume.model import Checkpoint, Stop
 from pyplay.resume.replay import Choices, Replay
 from pyplay.resume.stopped_runs import find
 from pyplay.resume.tracking import concluding
+from pyplay.run.console import Console
 from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.history_recording.command import recorded
 from pyplay.run.opening import open_for_planning, open_project, open_quietly
+from pyplay.run.project import Project
+from pyplay.run.request import Caller, RunRequest
 from pyplay.run.runs import run_playbooks
+from pyplay.scheduler.context import RunContext
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.file.overrides import absolute, request_of
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator, Mapping, Sequence
-
-    from pyplay.resume.checkpoint import CheckpointFile
-    from pyplay.resume.configuration import Restored
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.request import Caller, RunRequest
-    from pyplay.scheduler.context import RunContext
 
 _MAX_LINES = 40
 

@@ -1,9 +1,7 @@
 """How the commands `pyplay destroy` and `pyplay undo` begin and end."""
 
-from __future__ import annotations
-
+from collections.abc import Generator
 from contextlib import closing, contextmanager
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.commands.drift import check_drift_again, read_after_removals
@@ -11,21 +9,16 @@ from pyplay.executor.spare import SpareWorkers
 from pyplay.language.inventory.patterns import split_pattern
 from pyplay.ledger.errors import LockedError
 from pyplay.ledger.host_data import hosts_with_documents
+from pyplay.ledger.store.sql import Ledger
+from pyplay.run.console import Console
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.opening import open_quietly
+from pyplay.run.project import Project
+from pyplay.run.request import Caller, RunRequest
 from pyplay.state.calls.direct_calls import add_recorded_host
 from pyplay.state.plan.render.approval import check_can_ask
 from pyplay.state.recording.controller.opening import open_ledger
-from pyplay.state.removal.api import DECLINED
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.request import Caller, RunRequest
-    from pyplay.state.removal.api import UndoOperation
+from pyplay.state.removal.api import DECLINED, UndoOperation
 
 
 @contextmanager

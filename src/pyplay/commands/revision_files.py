@@ -1,23 +1,17 @@
 """List the files of a stored revision, for `pyplay runs show --files`."""
 
-from __future__ import annotations
-
 import os
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.commands.rollback import revision_of
-from pyplay.ledger.kinds.run import read_runs
+from pyplay.ledger.kinds.run import RunRecord, read_runs
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import one_line
 from pyplay.state.plan.model.snapshot import CONTENT, LargeFile, SourceFile, records_of
 from pyplay.state.recording.controller.opening import check_key, check_workspace
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.ledger.store.sql import Ledger
 
 
 def revision_files(ledger: Ledger, name: str) -> dict[str, Any]:

@@ -4,16 +4,15 @@ The revision is read as if it were checked out where the command runs. Without a
 place that it had, or is unpacked into a temporary directory, since scripts and local tasks need real files.
 """
 
-from __future__ import annotations
-
 import os
 import tempfile
+from collections.abc import Collection, Generator, Mapping, Sequence
 from contextlib import ExitStack, chdir, closing, contextmanager
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.config.settings import load_settings
+from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -26,37 +25,28 @@ from pyplay.commands.rollback_vaults import with_todays_vaults
 from pyplay.history.origin import playbook_identity
 from pyplay.language.inventory.patterns import HostNames, select_names
 from pyplay.ledger.kinds.moves import moves_since
+from pyplay.ledger.kinds.run import RunRecord
 from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of
 from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.revisions import load_revision
-from pyplay.ledger.store.sql import connect
+from pyplay.ledger.store.sql import Ledger, connect
 from pyplay.report.shown import join_names, one_line
-from pyplay.run.console import write_err
+from pyplay.run.console import Console, write_err
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.run.passwords import vault_secrets
 from pyplay.run.project import Project
-from pyplay.run.request import RunRequest
+from pyplay.run.request import Caller, RunRequest
 from pyplay.run.stack_names import renamed_playbooks
 from pyplay.state.plan.file.overrides import absolute_options, request_of
 from pyplay.state.plan.model.snapshot import STAT
 from pyplay.state.plan.render.approval import check_can_ask
 from pyplay.state.plan.snapshot.revision import Revision, RevisionRecorder
 from pyplay.state.recording.controller.opening import check_key, check_workspace
+from pyplay.state.recording.controller.releases import Subject
 from pyplay.state.recording.controller.revisions import runs_by_stack
-from pyplay.state.removal.api import FAILED, Reverts, shares_of
+from pyplay.state.removal.api import FAILED, Reverts, Share, shares_of
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.history.rows import Playbook
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.request import Caller
-    from pyplay.state.recording.controller.releases import Subject
-    from pyplay.state.removal.api import Share
+lazy from pyplay.history.rows import Playbook
 
 _RECORDS = ("ledger", "ledger_url", "ledger_vault_id", "workspace", "history", "history_url")
 """The settings that are those of today, and not the revision's."""

@@ -4,25 +4,20 @@ Only the values that differ from those of the old revision are overridden. So a 
 playbook detects, keep their effect. The checkout is not asked, since it may be broken.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.inventory.model import Inventory
+from pyplay.language.templating.templar import Templar
+from pyplay.run.project import Project
 from pyplay.state.calls.direct_calls import base_directory
 from pyplay.state.calls.direct_mode import as_options
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.hosts.option_sources import CONNECTION_VARIABLES, defined_names
 from pyplay.transport.connection.kinds import BECOME_METHODS
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.templating.templar import Templar
-    from pyplay.run.project import Project
-    from pyplay.run.request import RunRequest
+lazy from pyplay.run.request import RunRequest
 
 LOGIN_OPTIONS = (
     "user", "private_key", "connection_password_file", "become_password_file", "ask_pass", "ask_become_pass",

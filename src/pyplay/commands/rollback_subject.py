@@ -1,15 +1,14 @@
 """Find what `pyplay rollback` takes back, and refuse where the default would be a guess."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-from pyplay.base.config.settings import load_settings
+from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.git import Repositories
 from pyplay.base.source.paths import directories_with_ledger
 from pyplay.base.source.project_roots import project_name
@@ -17,22 +16,13 @@ from pyplay.base.state import state_directory
 from pyplay.history.queries import regular_changes
 from pyplay.history.sharing import synchronize
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.kinds.run import amend
+from pyplay.ledger.kinds.run import RunRecord, amend
 from pyplay.ledger.location import is_other_project, ledger_key, ledger_location, root_of
-from pyplay.ledger.store.sql import connect
+from pyplay.ledger.store.sql import Ledger, connect
 from pyplay.report.shown import join_names
-from pyplay.state.recording.controller.releases import newest_release, rollback_command, runs_after
+from pyplay.state.recording.controller.releases import Subject, newest_release, rollback_command, runs_after
 from pyplay.state.recording.controller.revisions import runs_by_stack
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.request import RunRequest
-    from pyplay.state.recording.controller.releases import Subject
+lazy from pyplay.run.request import RunRequest
 
 _LIST_HINT = "`pyplay runs applied` lists the runs and their revisions"
 

@@ -1,24 +1,17 @@
 """Open a revision whose vaults have a password that has since been replaced, as by `vault rekey`."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.source.vault import is_vault_text
+from pyplay.base.source.vault import VaultSecrets, is_vault_text
 from pyplay.ledger.location import path_in_project
 from pyplay.state.plan.model.snapshot import CONTENT
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.state.plan.snapshot.revision import Revision
+lazy from pyplay.state.plan.snapshot.revision import Revision
 
 _VAULT_TEXT = re.compile(rb"\$ANSIBLE_VAULT;[^\r\n]*(?:\s+[0-9a-f]{2,}(?=\s|$))+")
 

@@ -1,29 +1,22 @@
 """Tell the status what the history cannot: the applies of others to a shared ledger, and whether one still runs."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from datetime import datetime
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.history.findings import FAILURE, RUN, SUCCESS
-from pyplay.ledger.kinds.run import holders_of_running, read_runs
+from pyplay.ledger.kinds.run import RunRecord, holders_of_running, read_runs
+from pyplay.ledger.store.sql import Ledger
 from pyplay.run.stack_names import playbooks_of_stack
 from pyplay.run.timeouts import without_hanging
 from pyplay.state.recording.controller.opening import open_ledger
 from pyplay.state.recording.controller.revisions import runs_by_stack
 from pyplay.state.recording.controller.sources import sources_digest, sources_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.history.row_states import Document
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
+lazy from pyplay.history.row_states import Document
+lazy from pyplay.run.project import Project
 
 _ASPECTS = {"ok": SUCCESS, **dict.fromkeys(("failed", "unreachable", "incomplete", "unfinished"), FAILURE)}
 

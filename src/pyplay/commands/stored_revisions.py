@@ -2,23 +2,20 @@
 
 # ruff: noqa: PLC0415
 
-from __future__ import annotations
-
 from contextlib import closing
 from functools import partial
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.revisions import add_contents, load_revision, playset_revision
 from pyplay.state.recording.controller.opening import open_ledger
 from pyplay.state.recording.controller.revisions import rolled_back, runs_by_stack
-
-if TYPE_CHECKING:
-    from pyplay.run.project import Project
-    from pyplay.state.apply.controller.progress import NewRevision
-    from pyplay.state.plan.model.records import Proposal
-    from pyplay.state.plan.model.steps import Basis
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.apply.controller.progress import NewRevision
+lazy from pyplay.state.plan.model.records import Proposal
+lazy from pyplay.state.plan.model.steps import Basis
+lazy from pyplay.state.plan.snapshot.capture import read_contents
+lazy from pyplay.state.plan.snapshot.revision import Revision
 
 
 def warn_if_rolled_back(project: Project, basis: Basis) -> None:
@@ -38,10 +35,6 @@ def warn_if_rolled_back(project: Project, basis: Basis) -> None:
 
 def supplied(proposal: Proposal, project: Project) -> NewRevision | None:
     """Return the revision of an apply that has a ledger."""
-    from pyplay.state.apply.controller.progress import NewRevision
-    from pyplay.state.plan.snapshot.capture import read_contents
-    from pyplay.state.plan.snapshot.revision import Revision
-
     basis = proposal.plan.ledger
     if basis is None or basis.checkout is None:
         return None
@@ -52,8 +45,6 @@ def supplied(proposal: Proposal, project: Project) -> NewRevision | None:
 
 def add_to_playset(proposal: Proposal, project: Project, directory: str) -> None:
     """Add the files that the apply has read to the ledger's copy of the playset's snapshot in `directory`."""
-    from pyplay.state.plan.snapshot.capture import read_contents
-
     contents = read_contents(proposal.snapshot, lambda path: path.startswith(f"{directory}/"))
     with closing(open_ledger(project)) as ledger:
         add_contents(ledger, playset_revision(PurePath(directory)), contents)

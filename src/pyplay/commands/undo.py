@@ -1,17 +1,11 @@
 """The command `pyplay undo`, which reverts the changes that the ledger has recorded for one run."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.commands.reverting import carry_out_undo, end_command, open_command
+from pyplay.run.request import Caller, RunRequest
 from pyplay.state.removal.api import RESTORE_FILES_OPTION, open_undo, playbooks_of_run
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.run.request import Caller, RunRequest
 
 
 def undo(

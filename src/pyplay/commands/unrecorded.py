@@ -6,34 +6,28 @@ the pending work in the ledger: if an apply failed before "Restart nginx", `pypl
 A regular run must work even if the ledger's server is down. So it waits only briefly, and at most warns.
 """
 
-from __future__ import annotations
-
+from collections.abc import Generator
 from contextlib import closing, contextmanager
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
+from pyplay.ledger.kinds.pending import PendingValues
 from pyplay.ledger.locks import busy_warning
 from pyplay.ledger.projects import has_resources, other_projects
+from pyplay.ledger.store.sql import Ledger
 from pyplay.run.timeouts import without_hanging
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.state.recording.controller.hosts import hosts_of
 from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
 from pyplay.state.recording.controller.pending_work import LedgerWork
 from pyplay.state.recording.controller.used_secrets import noting_secrets
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.kinds.pending import PendingValues
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class _ChangeWatch(ForwardingObserver):

@@ -4,23 +4,18 @@ The zygote, which is the process that forks the workers, does the importing. A w
 a result. This module is unrelated to the forecasts of plans.
 """
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
-from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.base.source.shapes import Variables
+from pyplay.language.inventory.members import Host
+from pyplay.language.inventory.model import LOCALHOST_NAMES, Inventory
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.templating.syntax import is_template
 from pyplay.tasks.hosts.option_sources import PROGRAM
 from pyplay.transport.connection.kinds import SSH_KINDS
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Variables
-    from pyplay.executor.inputs import WorkerInputs
-    from pyplay.language.inventory.members import Host
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.executor.inputs import WorkerInputs
 
 
 def actions_of(inputs: WorkerInputs) -> set[str]:

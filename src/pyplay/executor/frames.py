@@ -1,12 +1,7 @@
 """Messages between controller and worker: a length (4 bytes, big-endian), then one encoded value."""
 
-from __future__ import annotations
-
 import struct
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+from collections.abc import Iterator
 
 _LENGTH = struct.Struct(">I")
 

@@ -6,28 +6,25 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import socket
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.vault import VaultSecrets
+from pyplay.language.variables.codec import ValueCodec
 from pyplay.plugins.adapters.user_plugins import UserPlugins
+from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.run_mode import REGULAR_MODE, RunMode
-
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Callable
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.executor.shared_tasks import SharedTasks
-    from pyplay.language.templating.environment import TemplateEnvironment
-    from pyplay.language.variables.codec import ValueCodec
-    from pyplay.language.variables.manager import VariableManager
-    from pyplay.tasks.contract.messages import Round
-    from pyplay.tasks.hosts.connections import Transport
-    from pyplay.transport.shipping.search import ModuleSearch
+from pyplay.transport.shipping.search import ModuleSearch
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.executor.shared_tasks import SharedTasks
+lazy from pyplay.language.templating.environment import TemplateEnvironment
+lazy from pyplay.language.variables.manager import VariableManager
+lazy from pyplay.tasks.hosts.connections import Transport
 
 
 class Notices:

@@ -3,23 +3,20 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source import inputs
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Variables
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Role, Task
-    from pyplay.plugins.adapters.vars_plugins import VarsPlugins
-    from pyplay.tasks.run_mode import RunMode
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.source.vault import VaultSecrets
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.playbook.model import Play, Role, Task
+lazy from pyplay.plugins.adapters.vars_plugins import VarsPlugins
+lazy from pyplay.tasks.run_mode import RunMode
 
 
 @dataclass(slots=True, kw_only=True)

@@ -5,23 +5,19 @@ from __future__ import annotations
 import asyncio
 import operator
 import time
+from collections.abc import Callable
 from itertools import islice
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ResultView, is_list, is_map
 from pyplay.executor.frames import frame
 from pyplay.executor.wire import Records, Secrets, VariablesRead
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import ItemResult, TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.language.variables.codec import ValueCodec
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.variables.codec import ValueCodec
 
 _BATCH_SECONDS = 0.004
 """How long a message may be delayed, so that later messages can be sent in the same frame."""

@@ -4,34 +4,29 @@ The controller has one `PluginServices`. The zygote (the process that forks the 
 workers inherit.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
-from pyplay.base.diagnostics.model import Origin
+from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source import inputs
-from pyplay.base.source.vault import HEAD_SIZE, VaultText, is_vault_text, vault_text_of
+from pyplay.base.source.vault import HEAD_SIZE, VaultSecrets, VaultText, is_vault_text, vault_text_of
 from pyplay.language.collections.finder import Collections
 from pyplay.language.inventory.patterns import select
 from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.plugins.api.layered import all_lookups
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
 lazy from pyplay.base.source.clear_text import ClearText
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.playbook.model import Play, Role, Task
+lazy from pyplay.language.templating.environment import TemplateEnvironment
 lazy from pyplay.language.templating.secrecy.named import NamedSecrets
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Role, Task
-    from pyplay.language.templating.environment import TemplateEnvironment
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.plugins.adapters.vars_plugins import VarsPlugins
-    from pyplay.transport.shipping.search import ModuleSearch
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.unknowns.environment import PlanEnvironment
+lazy from pyplay.plugins.adapters.vars_plugins import VarsPlugins
+lazy from pyplay.plugins.api.standard import standard_environment
+lazy from pyplay.transport.shipping.search import ModuleSearch
 
 
 class Loaded(Protocol):
@@ -122,8 +117,6 @@ class PluginServices:
 
     def vars_plugins(self, folders: Sequence[str] = (), *, reveals: bool = False) -> VarsPlugins:
         """Start the vars plugins in `folders` and those that the settings enable. Raises AuthorError."""
-        from pyplay.plugins.adapters.vars_plugins import VarsPlugins  # noqa: PLC0415  # few runs have any
-
         return VarsPlugins(
             self.plugins, folders, self._settings, vault=self._vault, on_warning=self._warn, reveals=reveals
         )
@@ -136,8 +129,6 @@ class PluginServices:
     @cached_property
     def search(self) -> ModuleSearch:
         """The search path for modules."""
-        from pyplay.transport.shipping.search import ModuleSearch  # noqa: PLC0415  # only for names that are not built in
-
         return ModuleSearch(
             self._settings, self.directories, module_path=self._options.module_path, collections=self.collections
         )
@@ -175,11 +166,7 @@ class PluginServices:
         `guards` are passed to `standard_environment`, which accepts `guard_lookups` and `reader`.
         """
         # Imported late, because it would double the time of --list-tasks.
-        from pyplay.plugins.api.standard import standard_environment  # noqa: PLC0415
-
         if self._options.planning:
-            from pyplay.language.templating.unknowns.environment import PlanEnvironment  # noqa: PLC0415  # only plans
-
             guards["kind"] = PlanEnvironment
         plugins = self.plugins
         return standard_environment(

@@ -8,17 +8,19 @@ from __future__ import annotations
 
 import os
 import selectors
+import socket
 import time
 from collections import deque
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import field
-from typing import TYPE_CHECKING
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.portable import usable_cpus
 from pyplay.base.source import inputs
 from pyplay.executor.frames import FrameReader, frame
-from pyplay.executor.spare import CLOSE_SECONDS, WaitingWorkers
+from pyplay.executor.spare import CLOSE_SECONDS, SpareWorkers, WaitingWorkers
 from pyplay.executor.wire import (
     WAITING,
     Bug,
@@ -38,7 +40,7 @@ from pyplay.executor.wire import (
     VariablesRead,
 )
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.templating.secrets import Derived, Hidden
+from pyplay.language.templating.secrets import Derived, Hidden, SecretTexts
 from pyplay.tasks.contract.executor import Notice, Progress, StoppedTask, WorkerLost
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
 from pyplay.tasks.contract.messages import (
@@ -51,19 +53,10 @@ from pyplay.tasks.contract.messages import (
     Round,
     TaskResult,
 )
-from pyplay.tasks.contract.terminal import Aborted, ControllerTerminal
-
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Callable, Iterable, Sequence
-    from typing import Any
-
-    from pyplay.executor.shared_tasks import SharedTasks
-    from pyplay.executor.spare import SpareWorkers
-    from pyplay.executor.zygote import WorkerHandle, Zygote
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.tasks.contract.terminal import Terminal
+from pyplay.tasks.contract.terminal import Aborted, ControllerTerminal, Terminal
+lazy from pyplay.executor.shared_tasks import SharedTasks
+lazy from pyplay.executor.zygote import WorkerHandle, Zygote
+lazy from pyplay.language.playbook.model import Task
 
 Answer = ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress | Activity | OutputLines | LoopStart
 

@@ -5,18 +5,13 @@ controller parses the playbooks. Modules that both processes need are imported o
 `commands.preload` adds those of plans and the ledger.
 """
 
-from __future__ import annotations
-
 import importlib
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
-from pyplay.executor.zygote import Zygote
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.executor.zygote import RunWorker
+from pyplay.executor.zygote import RunWorker, Zygote
+lazy from pyplay.base.config.settings_load import find_config
+lazy from pyplay.executor import worker_setup
 
 SHARED = (
     "datetime",
@@ -66,8 +61,6 @@ def early_zygote() -> Zygote:
 
 def may_record_regular_runs() -> bool:
     """Guess whether `ledger = always` is set, without parsing the settings. A wrong guess only costs time."""
-    from pyplay.base.config.settings_load import find_config  # noqa: PLC0415  # only to read the file
-
     if "PYPLAY_LEDGER" in os.environ:
         return os.environ["PYPLAY_LEDGER"] == "always"
     path, _ = find_config(os.environ, os.getcwd())  # noqa: PTH109  # importing pathlib takes 3 ms
@@ -95,6 +88,4 @@ def load() -> None:
 
 def unpack(fds: Sequence[int]) -> RunWorker:
     """Return the workers' main function, for the inputs that `send_inputs` has pickled."""
-    from pyplay.executor import worker_setup  # noqa: PLC0415  # only in the zygote
-
     return worker_setup.unpack(*fds)

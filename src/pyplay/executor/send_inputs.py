@@ -11,26 +11,21 @@ In two cases, a new zygote is forked instead, which inherits the inputs:
 The workers of an earlier run (see `spare`) get a pickle, too.
 """
 
-from __future__ import annotations
-
 import copyreg
 import io
 import os
 import pickle
+from collections.abc import Sequence
 from functools import partial
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.portable import anonymous_file
 from pyplay.executor.preload import load, unpack
-from pyplay.executor.zygote import Zygote
+from pyplay.executor.zygote import RunWorker, Zygote
 from pyplay.language.playbook.model import Block, Task, TaskKind
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.executor.inputs import WorkerInputs
-    from pyplay.executor.zygote import RunWorker
+lazy from pyplay.executor.inputs import WorkerInputs
+lazy from pyplay.executor.worker_setup import set_up
 
 MAX_PICKLED_TASKS, MAX_PICKLE_BYTES = 4000, 1_500_000
 """Above these limits, pickling takes longer than importing the worker code again (about 70 ms)."""
@@ -129,7 +124,5 @@ def _rebuild_task(*values: Any) -> Task:
 
 
 def _set_up_inherited(inputs: WorkerInputs, fds: Sequence[int]) -> RunWorker:
-    from pyplay.executor.worker_setup import set_up  # noqa: PLC0415  # only in the zygote
-
     is_later_run = len(fds) > 1  # its inputs come as a pickle
     return unpack(fds) if is_later_run else set_up(inputs, fds[0])

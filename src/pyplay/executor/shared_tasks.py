@@ -1,16 +1,10 @@
 """The plays and tasks that the controller and its workers share, and how later ones are added."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from pyplay.executor.wire import Define
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.playbook.model import Play, Role, Task
-    from pyplay.language.variables.codec import ValueCodec
+lazy from pyplay.language.playbook.model import Play, Role, Task
+lazy from pyplay.language.variables.codec import ValueCodec
 
 
 class SharedTasks:

@@ -13,13 +13,11 @@ from __future__ import annotations
 import select
 import socket
 import time
+from collections.abc import Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.executor.zygote import WorkerHandle, Zygote
+lazy from pyplay.executor.zygote import WorkerHandle, Zygote
 
 CLOSE_SECONDS = 40.0  # modules get 30 s to end
 

@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.language.playbook.model import Play, Role, Task
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import Round
+lazy from pyplay.language.playbook.model import Play, Role, Task
+lazy from pyplay.tasks.contract.executor import StoppedTask
+lazy from pyplay.tasks.contract.messages import Round
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,6 @@ It reads messages from the controller. For each round (one task for some hosts),
 sends each result back as soon as it is ready.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal
@@ -13,14 +11,15 @@ import socket
 import threading
 import time
 import traceback
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Literal, cast
+from typing import Any, Literal, cast
 
 from pyplay.base.blocking import NotAhead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.bugs import describe_crash
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.executor.frames import FrameReader
 from pyplay.executor.outbox import Outbox
@@ -42,35 +41,35 @@ from pyplay.executor.wire import (
     SetAside,
     Stopped,
 )
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.secrecy.hidden import IS_UNSHOWN
-from pyplay.tasks.actions.base import ActionFailed
-from pyplay.tasks.context import TaskContext
+from pyplay.tasks.actions.base import ActionFailed, Prompter, Remote
+from pyplay.tasks.context import RemoteRequest, TaskContext
 from pyplay.tasks.contract import outcome
-from pyplay.tasks.contract.executor import Notice, Progress
-from pyplay.tasks.contract.messages import HeldRound, LoginRound, TaskResult
+from pyplay.tasks.contract.executor import Notice, Progress, StoppedTask
+from pyplay.tasks.contract.messages import (
+    Activity,
+    HeldRound,
+    ItemResult,
+    JobReport,
+    LoginRound,
+    LoopStart,
+    OutputLines,
+    Round,
+    TaskResult,
+)
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.evaluate import Evaluator
 from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.access import HostAccess
 from pyplay.tasks.lookahead.guard import run_without_suspending, running_ahead
 from pyplay.tasks.lookahead.items import LoopGate, may_run_synchronously
-from pyplay.tasks.remote import TaskRemote
-from pyplay.tasks.run_mode import reads_ahead
+from pyplay.tasks.remote import TaskPlugins, TaskRemote
+from pyplay.tasks.run_mode import RunMode, reads_ahead
+lazy from pyplay.executor.inherited import WorkerSetup
+lazy from pyplay.tasks.lookahead.logins import log_in_early
 
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Coroutine, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.executor.inherited import WorkerSetup
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.actions.base import Prompter, Remote
-    from pyplay.tasks.context import RemoteRequest
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round
-    from pyplay.tasks.remote import TaskPlugins
-    from pyplay.tasks.run_mode import RunMode
-
-    NextSetup = Callable[[int, int], WorkerSetup]
+type NextSetup = Callable[[int, int], WorkerSetup]
 
 _READ_SIZE = 1 << 18
 _BUG_EXIT_STATUS = 70
@@ -396,8 +395,6 @@ class Worker:
         return self._interruption
 
     def _log_in(self, work: LoginRound) -> None:
-        from pyplay.tasks.lookahead.logins import log_in_early  # noqa: PLC0415  # only a plan needs it
-
         self._setup.follow(work.position)
         for host in work.hosts:
             log_in_early(self._context, self._access, self._setup.shared_tasks.tasks[work.task_id], host)

@@ -5,16 +5,16 @@ It also runs in each worker that an earlier run has left (see `spare`).
 Importing this module imports the worker code, so the controller does not import it.
 """
 
-from __future__ import annotations
-
 import functools
 import importlib
 import mmap
 import os
 import pickle
+import socket
+from collections.abc import Callable, Generator, Mapping
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs as outside
 from pyplay.base.source import limits
@@ -23,7 +23,7 @@ from pyplay.executor.inherited import Notices, WorkerSetup
 from pyplay.executor.plugin_services import PluginServices
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker
-from pyplay.executor.zygote import fork_on_demand
+from pyplay.executor.zygote import RunWorker, fork_on_demand
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.language.variables.codec import ValueCodec
 from pyplay.language.variables.fact_cache import fact_cache
@@ -33,15 +33,10 @@ from pyplay.language.variables.store import Store
 from pyplay.tasks.actions.registry import find_action
 from pyplay.tasks.evaluate import GuardedLookups
 from pyplay.tasks.run_mode import RunMode
+lazy from pyplay.executor.inputs import WorkerInputs
+lazy from pyplay.plugins.tasks.warm import server
 
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Callable, Generator, Mapping
-
-    from pyplay.executor.inputs import WorkerInputs
-    from pyplay.executor.zygote import RunWorker
-
-    Lookups = Mapping[str, Callable[..., Any]]
+type Lookups = Mapping[str, Callable[..., Any]]
 
 
 HOST_ACCESS_MODULES = (
@@ -113,8 +108,6 @@ def fork_server_for(setup: Callable[[], WorkerSetup]) -> socket.socket:
     """In the zygote, return the value for `WorkerSetup.fork_server`. The server starts when a worker first uses it."""
 
     def serve(listener: socket.socket) -> None:
-        from pyplay.plugins.tasks.warm import server  # noqa: PLC0415  # few runs have action plugins
-
         server.serve(listener, setup())
 
     return fork_on_demand(serve)

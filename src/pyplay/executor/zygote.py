@@ -9,8 +9,6 @@ inherits another worker's socket. The zygote and the workers exit at end-of-file
 end when the controller does, even after `kill -9`.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import select
@@ -18,8 +16,8 @@ import signal
 import socket
 import sys
 import time
+from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 from weakref import WeakSet
 
 from pyplay.base import fork_safety
@@ -34,10 +32,7 @@ from pyplay.base.diagnostics.errors import WorkerError
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED, deferrable_ctrl_c
 from pyplay.transport.connection.login.shared_file import open_shared_file
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    RunWorker = Callable[[socket.socket], None]
+type RunWorker = Callable[[socket.socket], None]
 
 _MESSAGE_SIZE = 64  # Messages are padded to this size, since macOS has no sockets that keep message boundaries.
 _REAP_SECONDS = 2.0

@@ -1,18 +1,13 @@
 """Make the directory of a role or collection stand alone, so that it has in its new place what it has in its source."""
 
-from __future__ import annotations
-
 import os
 import shutil
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.lfs import find_pointer
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.metadata import list_files
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 def is_stray_link(path: Path, within: Path) -> bool:

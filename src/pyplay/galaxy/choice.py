@@ -5,22 +5,17 @@ This is the first step of installing and of building a mirror.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
+from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.collections import CollectionSelector
+from pyplay.galaxy.context import FetchContext, StagedContent
+from pyplay.galaxy.installed import InstalledContent
+from pyplay.galaxy.lock import LockEntries, LockEntry
 from pyplay.galaxy.lock_update import merge_with_lock
-from pyplay.galaxy.names import ContentKind
+from pyplay.galaxy.names import ContentKind, Requirement
 from pyplay.galaxy.roles import RoleSelector
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from pyplay.galaxy.context import FetchContext, StagedContent
-    from pyplay.galaxy.installed import InstalledContent
-    from pyplay.galaxy.lock import LockEntries, LockEntry
-    from pyplay.galaxy.names import Requirement
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,18 +1,16 @@
 """Fetch one collection from a server, URL, path or repository, then unpack and verify it in a scratch directory."""
 
-from __future__ import annotations
-
 import os
 import re
 import tempfile
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.galaxy.checkouts import copy_outer_links, refuse_lfs_pointers
-from pyplay.galaxy.context import StagedContent, archive_name, check_listed_hashes
+from pyplay.galaxy.context import FetchContext, StagedContent, archive_name, check_listed_hashes
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.lock import COMMIT_SEPARATOR, LockEntry
 from pyplay.galaxy.metadata import (
@@ -30,11 +28,6 @@ from pyplay.galaxy.pack import pack_collection
 from pyplay.galaxy.signatures import verify_signatures
 from pyplay.galaxy.unpack import unpack
 from pyplay.galaxy.versions import Range
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.galaxy.context import FetchContext
 
 _ARCHIVE_NAME = re.compile(r"(\w+)-(\w+)-([\w.+-]+)\.tar\.gz", re.ASCII)
 

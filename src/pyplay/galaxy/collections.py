@@ -7,12 +7,13 @@ are required by name.
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.collection_fetch import CollectionFetcher, check_requirement
-from pyplay.galaxy.context import StagedContent, map_in_threads
+from pyplay.galaxy.context import FetchContext, StagedContent, map_in_threads
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.lock import INSTALLED, LockEntry
 from pyplay.galaxy.lock_update import lock_mismatch_error
@@ -21,14 +22,8 @@ from pyplay.galaxy.names import ContentKind, Requirement, SourceType
 from pyplay.galaxy.requirements import collection_at
 from pyplay.galaxy.resolve import Candidate, VersionRequirement, resolve
 from pyplay.galaxy.versions import ANY, Range
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from pyplay.galaxy.context import FetchContext
-    from pyplay.galaxy.installed import InstalledContent
-    from pyplay.galaxy.sources import Sources
+lazy from pyplay.galaxy.installed import InstalledContent
+lazy from pyplay.galaxy.sources import Sources
 
 _REPOSITORY_PREFIXES = ("git+", "git@")
 

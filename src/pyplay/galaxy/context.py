@@ -7,31 +7,26 @@ from __future__ import annotations
 
 import re
 import shutil
+from collections.abc import Callable, Generator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import field
 from pathlib import Path
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 from urllib.parse import urlsplit
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError
-from pyplay.galaxy.lock import mirror_name, mirror_versions
+from pyplay.galaxy.lock import LockEntry, mirror_name, mirror_versions
 from pyplay.galaxy.metadata import sha256_of
-from pyplay.galaxy.names import SourceType
+from pyplay.galaxy.names import ContentAddress, ContentKind, Requirement, SourceType
 from pyplay.galaxy.network.urls import display_url
 from pyplay.galaxy.repository import clone
 from pyplay.galaxy.signatures import SignatureOptions
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
-
-    from pyplay.galaxy.lock import LockEntry
-    from pyplay.galaxy.names import ContentAddress, ContentKind, Requirement
-    from pyplay.galaxy.network.watcher import DownloadReporter
-    from pyplay.galaxy.network.web import Web
-    from pyplay.galaxy.server import ContentServer, Progress, Release
-    from pyplay.galaxy.sources import Sources
+lazy from pyplay.galaxy.network.watcher import DownloadReporter
+lazy from pyplay.galaxy.network.web import Web
+lazy from pyplay.galaxy.server import ContentServer, Progress, Release
+lazy from pyplay.galaxy.sources import Sources
 
 _URL_CREDENTIALS = re.compile(r"^(https?://)[^/]*@")
 _MAX_NAME_BYTES = 128

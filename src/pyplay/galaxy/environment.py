@@ -1,11 +1,10 @@
 """Determine where roles and collections are installed and where they come from, from the settings and `pyplay.yml`."""
 
-from __future__ import annotations
-
 import time
+from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.catalogue import Catalogue
 from pyplay.base.config.settings import Settings, load_settings
@@ -19,25 +18,21 @@ from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.galaxy import GalaxyServer
 from pyplay.galaxy.mirror.content_source import DirectoryWeb, MirrorServer
 from pyplay.galaxy.mirror.network import NetworkMirror, base_url
+from pyplay.galaxy.mirror.provider_source import ProviderSource
 from pyplay.galaxy.mirror.registry import Registry, read_services
 from pyplay.galaxy.mirror.zips import ZipDirectory
 from pyplay.galaxy.names import DEFAULT_HOST, ContentKind
 from pyplay.galaxy.network.credentials import basic, read_credentials, read_netrc
 from pyplay.galaxy.network.logins import FixedLogin, Login, OAuthLogin, ServerCredentials
 from pyplay.galaxy.network.web import HttpWeb
+from pyplay.galaxy.server import ContentServer
 from pyplay.galaxy.signatures import SignatureOptions
 from pyplay.galaxy.sources import ConfiguredSource, Sources
 from pyplay.galaxy.sources_file import NAME as SOURCES
 from pyplay.galaxy.sources_file import SourceEntry, SourceMethod, read_sources
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.galaxy.context import FetchContext
-    from pyplay.galaxy.mirror.content import ContentMirror
-    from pyplay.galaxy.mirror.provider_source import ProviderSource
-    from pyplay.galaxy.mirror.requirements import ProviderLocation, ProviderRequirement
-    from pyplay.galaxy.server import ContentServer
+lazy from pyplay.galaxy.context import FetchContext
+lazy from pyplay.galaxy.mirror.content import ContentMirror
+lazy from pyplay.galaxy.mirror.requirements import ProviderLocation, ProviderRequirement
 
 _SILENT_SECONDS = 5  # a longer wait for a server is announced
 

@@ -1,7 +1,5 @@
 """The errors raised when a role or collection cannot be read, fetched or installed."""
 
-from __future__ import annotations
-
 from pyplay.base.diagnostics.errors import AuthorError
 
 

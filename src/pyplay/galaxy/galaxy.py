@@ -3,25 +3,19 @@
 Source: the responses of galaxy.ansible.com and of pulp-ansible; the requests of ansible-galaxy 2.21.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote, urlencode, urljoin
+lazy from pathlib import Path
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.network.urls import display_url, origin_of_url, resolve_link
-from pyplay.galaxy.server import Release, as_mapping, download_release, mappings_in
+from pyplay.galaxy.server import Progress, Release, as_mapping, download_release, mappings_in
 from pyplay.galaxy.versions import ANY, newest_role
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
-
-    from pyplay.galaxy.names import ContentAddress
-    from pyplay.galaxy.network.web import Web
-    from pyplay.galaxy.server import Progress
+lazy from pyplay.galaxy.names import ContentAddress
+lazy from pyplay.galaxy.network.web import Web
 
 _MAX_PAGES = 1000
 

@@ -4,36 +4,28 @@ A failure at any step leaves the existing installation intact. So does content t
 hand, unless the install is forced.
 """
 
-from __future__ import annotations
-
 import os
 import tempfile
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from functools import partial
 from itertools import product
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.galaxy import installed
-from pyplay.galaxy.choice import select_content
+from pyplay.galaxy.choice import Selection, select_content
+from pyplay.galaxy.context import FetchContext, StagedContent
 from pyplay.galaxy.errors import ContentError
-from pyplay.galaxy.lock import INSTALLED
+from pyplay.galaxy.lock import INSTALLED, LockEntries, LockEntry
 from pyplay.galaxy.metadata import GALAXY, read_collection
 from pyplay.galaxy.names import ContentKind, Requirement, SourceType
 from pyplay.galaxy.ownership import collection_loss, role_loss
 from pyplay.galaxy.place import publish_all, stage
 from pyplay.galaxy.roles import RoleSelector, write_info
 from pyplay.galaxy.versions import Range
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-
-    from pyplay.galaxy.choice import Selection
-    from pyplay.galaxy.context import FetchContext, StagedContent
-    from pyplay.galaxy.lock import LockEntries, LockEntry
 
 
 class Installer:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import shutil
+from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.suggest import did_you_mean
@@ -15,9 +15,6 @@ from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.metadata import FILES, MANIFEST, check_files, list_files, read_collection, sha256_of
 from pyplay.galaxy.names import ContentKind, is_collection_name
 from pyplay.galaxy.place import publish, stage
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 COLLECTIONS_DIRECTORY = "ansible_collections"
 ROLE_INFO_FILE = Path("meta", ".galaxy_install_info")

@@ -13,9 +13,9 @@ from __future__ import annotations
 import hashlib
 import os
 import re
-from collections.abc import Mapping
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Mapping
 from urllib.parse import quote, unquote
+lazy from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PlaybookError
@@ -24,10 +24,6 @@ from pyplay.base.source.decoding import decode_utf8, to_utf8
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import ContentKind, is_collection_name, is_role_name
 from pyplay.galaxy.versions import ANY, is_tag, is_version
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
 
 NAME = "pyplay.lock"
 NO_VERSION = "-"

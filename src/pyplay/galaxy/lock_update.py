@@ -1,18 +1,12 @@
 """Compare the chosen roles and collections with the lock file. A difference either updates the file or is an error."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Origin
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import ContentKind
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.galaxy.lock import LockEntries, LockEntry
+lazy from pyplay.galaxy.lock import LockEntries, LockEntry
 
 
 def merge_with_lock(

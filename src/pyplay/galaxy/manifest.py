@@ -4,12 +4,11 @@ The directives are those of Python's MANIFEST.in, and distlib carries them out, 
 Source: the Ansible documentation, "Manifest Directives"; the defaults were observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import logging
 import re
+from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from distlib import DistlibException  # pyright: ignore[reportMissingTypeStubs]
 from distlib.manifest import Manifest  # pyright: ignore[reportMissingTypeStubs]
@@ -18,9 +17,6 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
 from pyplay.galaxy.checkouts import is_stray_link
 from pyplay.galaxy.errors import ContentError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 _YAML = "**.yml **.yaml"
 _DOCUMENTED_PLUGINS = (

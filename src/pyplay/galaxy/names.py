@@ -6,7 +6,7 @@ import re
 from enum import StrEnum
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.diagnostics.model import Origin  # noqa: TC001  # the dataclass fields are inspected at run time
+from pyplay.base.diagnostics.model import Origin  # the dataclass fields are inspected at run time
 
 DEFAULT_HOST = "galaxy.ansible.com"
 """The default Galaxy host."""

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import tempfile
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.galaxy import installed
@@ -23,14 +23,8 @@ from pyplay.galaxy.outdated import Update, UpdateFinder, provider_updates
 from pyplay.galaxy.requirement_sets import RequirementSet
 from pyplay.galaxy.signatures import verify_signatures
 from pyplay.galaxy.sources import ConfiguredSource, Sources
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.galaxy.environment import InstallEnvironment
-    from pyplay.galaxy.mirror.content import ContentMirror
-    from pyplay.galaxy.network.watcher import DownloadReporter
-    from pyplay.galaxy.requirement_sets import RequirementSet
+lazy from pyplay.galaxy.environment import InstallEnvironment
+lazy from pyplay.galaxy.mirror.content import ContentMirror
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,26 +3,21 @@
 from __future__ import annotations
 
 import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.mirror.constraints import Constraint
-from pyplay.galaxy.names import ContentKind, SourceType
+from pyplay.galaxy.names import ContentKind, Requirement, SourceType
 from pyplay.galaxy.resolve import VersionRequirement, resolve
 from pyplay.galaxy.versions import ANY, Version, is_numbered, is_version, newest_role
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.galaxy.context import FetchContext
-    from pyplay.galaxy.lock import LockedProvider, LockEntries, LockEntry
-    from pyplay.galaxy.mirror.provider_source import ProviderSource
-    from pyplay.galaxy.mirror.requirements import ProviderRequirement
-    from pyplay.galaxy.names import Requirement
-    from pyplay.galaxy.sources import Sources
+lazy from pyplay.galaxy.context import FetchContext
+lazy from pyplay.galaxy.lock import LockedProvider, LockEntries, LockEntry
+lazy from pyplay.galaxy.mirror.provider_source import ProviderSource
+lazy from pyplay.galaxy.mirror.requirements import ProviderRequirement
+lazy from pyplay.galaxy.sources import Sources
 
 
 @dataclass(frozen=True, slots=True)

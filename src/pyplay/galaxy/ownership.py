@@ -1,9 +1,9 @@
 """Tell installed content that can be fetched again from content that holds somebody's work."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.shapes import is_list, is_map
@@ -12,10 +12,6 @@ from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.installed import ROLE_INFO_FILE, InstalledContent
 from pyplay.galaxy.metadata import FILES, MANIFEST, check_files, tree_hash
 from pyplay.galaxy.names import ContentKind
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 HASH_KEY = "content_hash"
 """The key in a role's `.galaxy_install_info` for the hash of the files that were installed."""

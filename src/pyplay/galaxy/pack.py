@@ -4,8 +4,6 @@ Source: the Ansible documentation, "Collection Galaxy metadata structure" (`buil
 `ansible-galaxy collection build`.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import gzip
 import hashlib
@@ -13,17 +11,16 @@ import io
 import json
 import os
 import tarfile
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
 from pyplay.galaxy.checkouts import is_stray_link
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.metadata import FILES, GALAXY, MANIFEST, CollectionInfo, list_files, read_collection, sha256_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+lazy from pyplay.galaxy.manifest import selected_paths
 
 _IGNORED = ("*.pyc", "*.retry", "tests/output", ".pyplay-*", "galaxy.yaml")
 _IGNORED_ANYWHERE = frozenset({".git", ".svn", ".hg", ".bzr", "CVS", ".tox", "__pycache__"})
@@ -126,8 +123,6 @@ def _ignore_test(directory: Path, info: CollectionInfo, *, directives: bool) -> 
     path = directory / GALAXY
     data: Any = load_file(path) if path.is_file() else None
     if directives and is_map(data) and "manifest" in data:
-        from pyplay.galaxy.manifest import selected_paths  # noqa: PLC0415  # few collections need distlib
-
         selected = selected_paths(directory, data) - {MANIFEST, FILES}
         return lambda name: name not in selected
     patterns = _as_list(data.get("build_ignore") if is_map(data) else None)

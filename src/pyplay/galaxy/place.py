@@ -3,20 +3,15 @@
 Source: renameat2(2), RENAME_EXCHANGE.
 """
 
-from __future__ import annotations
-
 import ctypes
 import fcntl
 import os
 import shutil
+from collections.abc import Generator, Mapping
 from contextlib import ExitStack, contextmanager
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from pyplay.galaxy.errors import ContentError
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping
-    from pathlib import Path
 
 _STAGE_PREFIX, _LOCK_FILE = ".pyplay-install-", ".pyplay-install.lock"
 _AT_FDCWD, _EXCHANGE = -100, 2

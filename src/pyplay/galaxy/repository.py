@@ -1,16 +1,11 @@
 """Clone roles and collections with the system's git or Mercurial, without ever prompting for a password."""
 
-from __future__ import annotations
-
 import os
 import subprocess
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.urls import display_url
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 
 def clone(scm: str, url: str, version: str, target: Path) -> tuple[str, int]:

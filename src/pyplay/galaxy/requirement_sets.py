@@ -3,24 +3,20 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.lock import NAME, Lock, read_lock
-from pyplay.galaxy.mirror.requirements import read_all
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.galaxy.mirror.requirements import ProviderRequirement
-    from pyplay.galaxy.names import Requirement
+from pyplay.galaxy.mirror.requirements import ProviderRequirement, read_all
+from pyplay.galaxy.names import Requirement
 
 _SECTIONS = ("collections", "roles", "providers")
 _ROLE_KEYS = frozenset({"name", "role", "src", "scm", "version"})

@@ -4,10 +4,9 @@ Source: the Ansible documentation, "Installing collections" (requirements file, 
 guide" (roles: `src`, `scm`, `version`, `name`, `include`).
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
@@ -16,15 +15,10 @@ from pyplay.base.source import inputs
 from pyplay.base.source.as_typed import in_requirements
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of, origin_of_key
-from pyplay.base.source.yaml import load_file
+from pyplay.base.source.yaml import OnWarning, load_file
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import ContentKind, Requirement, SourceType, is_collection_name, is_role_name
 from pyplay.galaxy.versions import Range
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from pyplay.base.source.yaml import OnWarning
 
 TOP_LEVEL_KEYS = ("collections", "roles", "providers")
 COLLECTION_KEYS = ("name", "version", "source", "type", "signatures")

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Protocol
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any, Protocol
 
 import resolvelib
 
@@ -10,10 +11,6 @@ from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import is_collection_name
 from pyplay.galaxy.versions import ANY, Range, Version, is_version
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-
 
 _NO_DEPS_HINT = "list its dependencies in your requirements, and install with --no-deps"
 

@@ -1,20 +1,18 @@
 """Choose roles and their dependencies, then fetch, unpack and verify them in a scratch directory."""
 
-from __future__ import annotations
-
 import datetime as dt
 import json
 import shutil
 import tempfile
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.galaxy.checkouts import copy_outer_links, refuse_lfs_pointers
-from pyplay.galaxy.context import Commit, StagedContent, archive_name, check_listed_hashes, map_in_threads
+from pyplay.galaxy.context import Commit, FetchContext, StagedContent, archive_name, check_listed_hashes, map_in_threads
 from pyplay.galaxy.errors import ContentError, NotFoundError
-from pyplay.galaxy.installed import ROLE_INFO_FILE
+from pyplay.galaxy.installed import ROLE_INFO_FILE, InstalledContent
 from pyplay.galaxy.lock import COMMIT_SEPARATOR, INSTALLED, NO_VERSION, LockEntry
 from pyplay.galaxy.lock_update import lock_mismatch_error
 from pyplay.galaxy.metadata import remove_bytecode, role_dependencies, role_root, sha256_of, tree_hash
@@ -22,12 +20,6 @@ from pyplay.galaxy.names import ContentKind, Requirement, SourceType
 from pyplay.galaxy.ownership import HASH_KEY
 from pyplay.galaxy.requirements import validate_requirement
 from pyplay.galaxy.unpack import unpack
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.galaxy.context import FetchContext
-    from pyplay.galaxy.installed import InstalledContent
 
 
 class RoleSelector:

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Protocol
+from collections.abc import Callable
+from typing import Any, Protocol
+lazy from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.urls import display_url
+lazy from pyplay.galaxy.names import ContentAddress
+lazy from pyplay.galaxy.network.web import Web
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from pyplay.galaxy.names import ContentAddress
-    from pyplay.galaxy.network.web import Web
-
-    Progress = Callable[[int, int | None], None]
-    """Receives the bytes so far, and the total if it is known."""
+type Progress = Callable[[int, int | None], None]
+"""Receives the bytes so far, and the total if it is known."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,17 +9,13 @@ from __future__ import annotations
 import shutil
 import subprocess
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.metadata import MANIFEST
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.galaxy.network.web import Web
+lazy from pyplay.galaxy.network.web import Web
 
 _FAILURE_STATUSES = frozenset(
     {"EXPSIG", "EXPKEYSIG", "REVKEYSIG", "BADSIG", "ERRSIG", "NO_PUBKEY", "MISSING_PASSPHRASE", "BAD_PASSPHRASE",

@@ -10,14 +10,12 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
 from urllib.parse import parse_qs, quote
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.versions import Version
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 _MICROSECONDS = 1_000_000
 _Documents = dict[str, Any]

@@ -1,15 +1,10 @@
 """The files of a new role and of a new collection."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+lazy from pathlib import Path
 
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.names import is_collection_name, is_role_name
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
 
 _ROLE_FILES: dict[str, str] = {
     "README.md": "# {name}\n\nWhat this role does, the variables that it takes, and an example play.\n",

@@ -2,24 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from fnmatch import fnmatchcase
 from itertools import dropwhile
 from operator import methodcaller
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.galaxy.errors import ContentError, NotFoundError, UnknownCollectionError
-from pyplay.galaxy.lock import mirror_name, mirror_versions
-from pyplay.galaxy.names import DEFAULT_HOST, ContentKind, address_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.galaxy.lock import LockEntry
-    from pyplay.galaxy.names import ContentAddress
-    from pyplay.galaxy.server import ContentServer, Release
+from pyplay.galaxy.lock import LockEntry, mirror_name, mirror_versions
+from pyplay.galaxy.names import DEFAULT_HOST, ContentAddress, ContentKind, address_of
+lazy from pyplay.galaxy.server import ContentServer, Release
 
 
 @dataclass(frozen=True, slots=True)

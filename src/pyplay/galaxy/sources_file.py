@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Diagnostic, Origin
@@ -15,9 +16,6 @@ from pyplay.base.source.text import origin_of, origin_of_key
 from pyplay.base.source.yaml import load_file
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.requirements import as_texts
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 NAME = "pyplay.yml"
 _TOP_LEVEL_KEYS = ("sources",)

@@ -1,7 +1,5 @@
 """The files of a first project, which runs on this machine and writes only into its own directory."""
 
-from __future__ import annotations
-
 import os
 from contextlib import ExitStack, suppress
 from pathlib import Path

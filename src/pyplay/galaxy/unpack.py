@@ -3,17 +3,12 @@
 Symbolic links are created last, so that no file is ever written through a link.
 """
 
-from __future__ import annotations
-
 import os
 import posixpath
 import tarfile
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from pyplay.galaxy.errors import ContentError
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 MAX_FILES = 200_000
 MAX_BYTES = 4 << 30

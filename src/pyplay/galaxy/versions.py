@@ -4,17 +4,13 @@ Source: Semantic Versioning 2.0.0 (semver.org); the Ansible documentation, "Inst
 "Installing an older version of a collection".
 """
 
-from __future__ import annotations
-
 import operator
 import re
+from collections.abc import Callable, Iterable
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.semver import SortKey, sort_key
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
 
 _SEMVER = re.compile(
     r"(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(?:-([0-9A-Za-z.-]+))?(?:\+[0-9A-Za-z.-]+)?", re.ASCII

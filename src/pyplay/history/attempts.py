@@ -3,13 +3,8 @@
 Every step is logged at once. So however the run ends, its log says which hosts it has left unfinished.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable
 
 INTENDED, BEGUN, FINISHED, REVERTED = "intended", "begun", "finished", "reverted"
 WITHDRAWN = "withdrawn"

@@ -1,17 +1,12 @@
 """Find the task and the message that explain why a run has not brought a host to its end."""
 
-from __future__ import annotations
-
 from functools import cache
-from typing import TYPE_CHECKING
+lazy import sqlite3
 
 from pyplay.base.shortening import shorten
 from pyplay.history.findings import FAILURE
 from pyplay.history.outputs import Outputs
 from pyplay.report.shown import one_line
-
-if TYPE_CHECKING:
-    import sqlite3
 
 _MAX_MESSAGE = 200
 _FAILURES = """

@@ -1,15 +1,9 @@
 """Compare two runs: how they were started, and what each task did on each host."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy import sqlite3
 
 from pyplay.history.schema import STATUSES
-
-if TYPE_CHECKING:
-    import sqlite3
-
-    from pyplay.history.queries import Document, History
+lazy from pyplay.history.queries import Document, History
 
 _FIELDS = ("kind", "command", "directory", "user", "revision", "check_mode", "outcome", "exit_code")
 _NOTABLE_SECONDS = 1.0

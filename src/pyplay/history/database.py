@@ -1,13 +1,11 @@
 """Open the history's SQLite database, and move the logs of ended runs into it."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
-from contextlib import closing, contextmanager, suppress
+from collections.abc import Callable, Generator
+from contextlib import AbstractContextManager, closing, contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.history.importing import add_missing_findings, import_log
@@ -15,11 +13,7 @@ from pyplay.history.journal import is_open, journal_paths, read_journal
 from pyplay.history.schema import MIGRATIONS, SCHEMA_VERSION
 from pyplay.history.trimming import drop_running, set_limits, trim
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from contextlib import AbstractContextManager
-
-    Writing = Callable[[], AbstractContextManager[sqlite3.Connection]]
+type Writing = Callable[[], AbstractContextManager[sqlite3.Connection]]
 
 _WRITER_WAIT_SECONDS = 0.5
 _READER_WAIT_SECONDS = 10.0

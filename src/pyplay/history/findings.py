@@ -38,17 +38,13 @@ A finding without a playbook counts for all playbooks of its project, or without
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from pyplay.history.attempts import BEGUN, FINISHED, INTENDED, REVERTED, UNTOLD, WITHDRAWN
-from pyplay.history.journal import results_by_playbook
+from pyplay.history.journal import Tables, results_by_playbook
 from pyplay.language.playbook.addresses import Address
 lazy from pyplay.history.old_logs import upgraded
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.history.journal import Tables
 
 START, RUN, SUCCESS, FAILURE, ERROR, CHECK = "start", "run", "success", "failure", "error", "check"
 DRIFT, HANDLER, UPDATE, IDLE, RETIRED, MOVED = "drift", "handler ", "update", "idle", "retired", "moved"

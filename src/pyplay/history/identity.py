@@ -10,10 +10,11 @@ from __future__ import annotations
 
 import os
 from collections import ChainMap
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from functools import cache, cached_property, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.diagnostics.errors import AuthorError
@@ -22,14 +23,9 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.project_roots import project_root
 from pyplay.history.origin import digest, playbook_identity
 from pyplay.language.inventory.layers import host_layers
-from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.inventory.model import LOCALHOST_NAMES, Inventory
 from pyplay.language.inventory.varfiles import VarsFiles
 from pyplay.language.templating.syntax import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.language.inventory.model import Inventory
 
 _ADDRESS_VARIABLES = ("ansible_host", "ansible_ssh_host")
 _PORT_VARIABLES = ("ansible_port", "ansible_ssh_port")

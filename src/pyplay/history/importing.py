@@ -2,18 +2,14 @@
 
 # ruff: noqa: S608  # statements are made only of constants and row numbers
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import sqlite3
 
 from pyplay.history.findings import DRIFTED, RUN, SHARED, SUCCESS, Finding, drift_looked_at, findings_of
+from pyplay.history.journal import Tables
 from pyplay.history.schema import COUNTS, UPDATE_LATEST, WIDTHS
 from pyplay.history.trimming import drop, drop_running
-
-if TYPE_CHECKING:
-    import sqlite3
-
-    from pyplay.history.journal import Tables
+lazy from pyplay.history.shared_logs import pack
 
 _OPEN_FAILURE = """
     WITH newest AS (
@@ -47,8 +43,6 @@ def import_log(database: sqlite3.Connection, tables: Tables, *, is_running: bool
     if is_running:
         return
     for (destination,) in tables.get("share", ()):
-        from pyplay.history.shared_logs import pack  # noqa: PLC0415  # only with a shared history
-
         database.execute("INSERT INTO outbox VALUES (?, ?, ?)", (run, destination, pack(tables)))
 
 

@@ -7,8 +7,6 @@ The `PROGRESS` entries are encrypted, and only `resume` reads them. It gives the
 killed run stays after the history has imported it and has removed the first.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

@@ -4,19 +4,14 @@ Bad news counts if it may be about our host. Good news ends it only on evidence:
 good news is certainly about ours while the bad news is not.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Sequence
 from functools import lru_cache
-from typing import TYPE_CHECKING
+lazy import sqlite3
 
 from pyplay.history.findings import ERROR, FAILURE, IDLE, RUN, START, SUCCESS, UNDO, UNDOING
 from pyplay.history.identity import HostIdentity
 
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Iterable, Sequence
-
-    Aspects = dict[str, sqlite3.Row]  # the newest finding of each aspect
+type Aspects = dict[str, sqlite3.Row]  # the newest finding of each aspect
 
 _OF_ATTEMPTS = (START, RUN, SUCCESS, FAILURE, UNDO, ERROR, IDLE)
 _parse = lru_cache(maxsize=1024)(HostIdentity.parse)

@@ -1,19 +1,12 @@
 """Give a log from before version 4 the entries that `findings` reads. It has no intentions, only what has happened."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
 from pyplay.history.attempts import BEGUN, FINISHED, REVERTED, UNTOLD
-from pyplay.history.journal import results_by_playbook
+from pyplay.history.journal import Tables, results_by_playbook
 from pyplay.history.origin import playbook_identity
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.history.journal import Tables
 
 _RESTRICTING_OPTIONS = ("--tags", "--skip-tags", "--start-at-task", "--target", "--step")
 

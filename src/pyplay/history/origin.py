@@ -1,21 +1,16 @@
 """Where a run came from and went: its command line, CI job and playbooks."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re
 import shlex
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.source.project_roots import project_name, project_root
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
+lazy from pyplay.base.config.settings import Settings
 
 _SHORT = {"extra_vars": "-e", "inventory": "-i", "module_args": "-a", "module_name": "-m"}
 _WITHOUT_VALUE = frozenset(

@@ -1,20 +1,13 @@
 """The diffs and failure output of a run, which the history holds only in encrypted form."""
 
-from __future__ import annotations
-
 import binascii
 import json
 import os
+from collections.abc import Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.user_key import DecryptionError, ensure_key, find_key
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.user_key import Key
+from pyplay.base.user_key import DecryptionError, Key, ensure_key, find_key
 
 KEY_PURPOSE = "history"
 

@@ -5,15 +5,13 @@ Every store keeps a `PendingWork` as two texts, its `key` and its `value`. Only 
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from enum import StrEnum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
+lazy import hashlib
 
 from pyplay.language.playbook.addresses import stable_address
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.language.playbook.model import Task
 
 DIGEST_LENGTH = 16
 _PLAY = "play:"
@@ -105,8 +103,7 @@ class PendingWork(NamedTuple):
         return cls(PendingKind.HANDLER, key, name, notifier, play, removed)
 
 
-if TYPE_CHECKING:
-    ByHost = Mapping[str, Mapping[str, PendingWork]]  # by host and key
+type ByHost = Mapping[str, Mapping[str, PendingWork]]  # by host and key
 
 
 def stored_form(work: Iterable[PendingWork]) -> dict[str, str]:
@@ -146,8 +143,6 @@ def unit_work(machine: str, unit: str) -> PendingWork:
 
 def name_digest(text: str) -> str:
     """Return a digest of `text`. Names are not stored directly in the ledger, whose documents are not encrypted."""
-    import hashlib  # noqa: PLC0415  # the import takes 3 ms and is often not needed
-
     return hashlib.sha256(text.encode("utf-8", "surrogatepass")).hexdigest()[:DIGEST_LENGTH]
 
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 import os
 import socket
 import threading
+from collections.abc import Generator, Sequence
 from contextlib import closing, contextmanager, suppress
-from typing import TYPE_CHECKING, Any, LiteralString, NamedTuple
+from typing import Any, LiteralString, NamedTuple
 
 import psycopg
 from psycopg import errors, sql
@@ -17,9 +18,6 @@ from psycopg import errors, sql
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.history.journal import VERSION
 from pyplay.ledger.store.postgres import SCHEMAS, STANDBY, is_from_standby, options_of
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
 
 _SECONDS = 10
 """How long the server may take to answer a statement, beside the time that its logs need on the line."""

@@ -7,14 +7,16 @@ from __future__ import annotations
 import json
 import os
 import re
+import sqlite3
 import time
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from datetime import UTC, datetime
 from fnmatch import fnmatchcase
 from itertools import islice
 from pathlib import Path, PurePath
 from statistics import median
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
@@ -25,10 +27,6 @@ from pyplay.history.identity import HostIdentity
 from pyplay.history.outputs import Outputs
 from pyplay.history.schema import COUNTS, IS_LISTED
 from pyplay.report.shown import one_line
-
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Collection, Iterator, Sequence
 
 Document = dict[str, Any]
 

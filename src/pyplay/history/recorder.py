@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import cached_property
 from time import time
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import ResultView
 from pyplay.history.attempts import BEGUN, FINISHED, INTENDED, WITHDRAWN, Attempts
 from pyplay.history.findings import HANDLER, Finding
 from pyplay.history.journal import VERSION, JournalFile, journal_path
@@ -22,25 +23,20 @@ from pyplay.report.failures import failure_reason
 from pyplay.report.lines import item_label
 from pyplay.report.places import line_of
 from pyplay.report.shown import clean, one_line, printable
-from pyplay.tasks.contract.events import Reporter
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.history.outputs import Outputs
-    from pyplay.history.rows import Playbook
-    from pyplay.tasks.contract.events import (
-        HostEnd,
-        ItemEnd,
-        MetaAction,
-        PlayEnd,
-        PlayStart,
-        RunEnd,
-        RunStart,
-        TaskStart,
-    )
-    from pyplay.tasks.contract.messages import ItemResult, TaskResult
+from pyplay.tasks.contract.events import (
+    HostEnd,
+    ItemEnd,
+    MetaAction,
+    PlayEnd,
+    PlayStart,
+    Reporter,
+    RunEnd,
+    RunStart,
+    TaskStart,
+)
+lazy from pyplay.history.outputs import Outputs
+lazy from pyplay.history.rows import Playbook
+lazy from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 _MAX_NAME = 1000
 _MAX_OUTPUT = 64 * 1024
@@ -453,8 +449,6 @@ class _StartedRun:
 
     @cached_property
     def outputs(self) -> Outputs:
-        from pyplay.history.outputs import Outputs  # noqa: PLC0415  # most runs have no failure and no diff
-
         return Outputs(self.head.id)
 
 

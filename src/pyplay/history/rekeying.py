@@ -1,18 +1,13 @@
 """Encrypt the outputs in the local and the shared history with another key. Repeating that does no harm."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
 
 from pyplay.base.reencryption import Reencryption
+from pyplay.base.user_key import Key
 from pyplay.history.database import database_path, writing
 from pyplay.history.outputs import KEY_PURPOSE
 from pyplay.history.shared_logs import edited
-
-if TYPE_CHECKING:
-    from pyplay.base.user_key import Key
-    from pyplay.history.sharing import Sharing
+lazy from pyplay.history.sharing import Sharing
 
 
 class HistoryRekeying:

@@ -1,10 +1,10 @@
 """The states of one row of the status, from the newest finding of each aspect."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import sqlite3
 
 from pyplay.history.findings import (
     CHECK,
@@ -28,13 +28,8 @@ from pyplay.history.findings import (
     UPDATE,
 )
 from pyplay.history.pending_work import PendingKind, PendingWork
-
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Callable, Mapping
-
-    from pyplay.history.causes import Causes
-    from pyplay.history.namesakes import Aspects
+lazy from pyplay.history.causes import Causes
+lazy from pyplay.history.namesakes import Aspects
 
 Document = dict[str, Any]
 

@@ -1,21 +1,15 @@
 """Sort the newest findings into the rows of the status, following renames and leaving out what is retired."""
 
-from __future__ import annotations
-
 from bisect import insort
 from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
+lazy import sqlite3
 
 from pyplay.history.findings import CHECK, DRIFT, ERROR, HANDLER, MOVED, NOT_REACHED, RETIRED, RUN, START
-from pyplay.history.namesakes import identity_of, merged
-
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Collection, Mapping, Sequence
-
-    from pyplay.history.identity import HostIdentity
-    from pyplay.history.namesakes import Aspects
+from pyplay.history.identity import HostIdentity
+from pyplay.history.namesakes import Aspects, identity_of, merged
 
 Playbook = tuple[str, str]
 """A project, and the path of a playbook in it."""

@@ -8,18 +8,15 @@ from __future__ import annotations
 
 import json
 import re
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
+lazy import sqlite3
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.shapes import is_list
 from pyplay.language.inventory.patterns import select_names
-
-if TYPE_CHECKING:
-    import sqlite3
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.history.rows import Playbook, Rows
-    from pyplay.language.inventory.model import Inventory
+lazy from pyplay.history.rows import Playbook, Rows
+lazy from pyplay.language.inventory.model import Inventory
 
 _PLAIN_PATTERN = re.compile(r"[\w.*?:,!&\[\] -]+")
 """Any `pull` host can write a shared log, so no regular expression of one is evaluated."""

@@ -4,21 +4,16 @@
 them. Any `pull` host can write such a log, so one that is read is checked, and its texts are escaped again.
 """
 
-from __future__ import annotations
-
 import json
 import zlib
+from collections.abc import Callable
 from types import NoneType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.shapes import is_list
 from pyplay.history.schema import OUTCOMES, STATUSES
 from pyplay.report.shown import one_line
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.history.journal import Tables
+lazy from pyplay.history.journal import Tables
 
 _TIME = (int, float)
 _COLUMNS: dict[str, tuple[Any, ...]] = {

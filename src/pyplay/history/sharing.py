@@ -7,34 +7,25 @@ A run also sends its start, as a row of its own, since it may have no right but 
 whole log. If none follows, as when a CI job is killed, the hosts stay unfinished.
 """
 
-from __future__ import annotations
-
 import json
-from contextlib import contextmanager
+import sqlite3
+from collections.abc import Callable, Generator, Iterable, Iterator
+from contextlib import AbstractContextManager, contextmanager
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.history import trimming
-from pyplay.history.database import reading, writing
+from pyplay.history.database import Writing, reading, writing
 from pyplay.history.importing import import_log
-from pyplay.history.journal import VERSION
+from pyplay.history.journal import VERSION, Tables
 from pyplay.history.origin import destination_of, shared_url
 from pyplay.history.shared_logs import pack, unpack
 from pyplay.report.shown import one_line
-
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Callable, Generator, Iterable, Iterator
-    from contextlib import AbstractContextManager
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.history.database import Writing
-    from pyplay.history.journal import Tables
-    from pyplay.history.postgres import Arrival, SharedHistory
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.history.postgres import Arrival, SharedHistory
 
 _OVERLAP_SECONDS = 600
 """How far a reader looks back. A row gets its time before it is committed, so rows may appear out of order."""

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Collection, Mapping, Sequence
 from fnmatch import fnmatchcase
 from functools import cache, partial
-from typing import TYPE_CHECKING
+lazy import sqlite3
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.suggest import did_you_mean
@@ -20,23 +21,15 @@ from pyplay.history.findings import (
     STACK,
     START,
 )
-from pyplay.history.identity import source_identity
-from pyplay.history.namesakes import identity_of
+from pyplay.history.identity import HostIdentity, source_identity
+from pyplay.history.namesakes import Aspects, identity_of
 from pyplay.history.origin import playbook_identity
 from pyplay.history.row_states import PROBLEMS, STATES, Document, last_results_of, row_document, run_document
-from pyplay.history.rows import Rows
+from pyplay.history.rows import Playbook, Rows
 from pyplay.report.shown import one_line
+lazy from pyplay.history.selections import Selection
 
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Callable, Collection, Mapping, Sequence
-
-    from pyplay.history.identity import HostIdentity
-    from pyplay.history.namesakes import Aspects
-    from pyplay.history.rows import Playbook
-    from pyplay.history.selections import Selection
-
-    Select = Callable[[Rows, str], Mapping[Playbook, Selection]]
+type Select = Callable[[Rows, str], Mapping[Playbook, Selection]]
 
 FORMAT_VERSION = 1
 RECENT_RUNS = 20

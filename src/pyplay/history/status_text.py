@@ -1,22 +1,14 @@
 """The document of `status` as a table, as a list of names, and as metrics for Prometheus."""
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Callable, Iterator
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from pyplay.history.findings import UNREAD
-from pyplay.history.row_states import PROBLEMS, STATES
-from pyplay.history.text import fitted_table, local_time
+from pyplay.history.row_states import PROBLEMS, STATES, Document
+from pyplay.history.text import Paint, fitted_table, local_time
 from pyplay.report.failures import plain_message
 from pyplay.report.shown import one_line
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.history.row_states import Document
-    from pyplay.history.text import Paint
 
 _TITLES = ("STATE", "HOST", "PLAYBOOK", "LAST RUN", "RESULT", "CHANGED", "LAST SUCCESS", "REVISION", "WHO", "NOTES")
 _SPARE_COLUMNS = ("REVISION", "WHO", "CHANGED", "RESULT", "LAST SUCCESS")

@@ -1,26 +1,20 @@
 """The documents of `queries` and `comparing` as lines for people. Their texts were escaped when they were recorded."""
 
-from __future__ import annotations
-
 import sys
 import textwrap
 from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import datetime
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
 from pyplay.base.wrapping import terminal_columns
 from pyplay.history.schema import COUNTS
 from pyplay.ledger.resources.model import resource_name
 from pyplay.report.failures import plain_message
 from pyplay.report.shown import join_names
+lazy from pyplay.history.queries import Document
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.history.queries import Document
-
-    Paint = Callable[[str, str], str]  # returns a text in a colour of `report.colour.PALETTE`
+type Paint = Callable[[str, str], str]  # returns a text in a colour of `report.colour.PALETTE`
 
 LOCKED = "(the output is encrypted with another key)"
 _COLOURS = {

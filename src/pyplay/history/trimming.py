@@ -2,15 +2,10 @@
 
 # ruff: noqa: S608  # statements are made only of constants
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING
+lazy import sqlite3
 
 from pyplay.history.schema import DETAILS, UPDATE_LATEST
-
-if TYPE_CHECKING:
-    import sqlite3
 
 _DAY = 86400
 _NOT_NEWEST = "began < (SELECT max(began) FROM runs)"

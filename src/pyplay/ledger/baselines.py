@@ -16,15 +16,11 @@ Besides files, it has items. Their names do not start with a slash:
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Callable, Collection, Iterator, Sequence
+from typing import NamedTuple
 
-from pyplay.base.source.shapes import is_list
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import LedgerEntry
+from pyplay.base.source.shapes import JsonObject, is_list
+lazy from pyplay.ledger.model import LedgerEntry
 
 ACCOUNT_FILES = {
     "/etc/passwd": "user:",

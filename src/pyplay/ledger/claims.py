@@ -14,9 +14,11 @@ The module also picks the claims that an undo needs, and has `ClaimIndex` for en
 from __future__ import annotations
 
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.drift import EXISTS, NO_DIFF, drifted_attributes, groups_of, names_to_watch, watched_groups
 from pyplay.ledger.model import (
     IDENTITY,
@@ -35,11 +37,6 @@ from pyplay.ledger.model import (
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
-
-    from pyplay.base.source.shapes import JsonObject
 
 _MAX_SECRET_NAMES = 300
 _TEXT_DATA = ("content", "written", "edits")  # the undo data with which a file's text is restored

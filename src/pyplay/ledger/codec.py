@@ -6,15 +6,14 @@ key is read as `Unreadable`, and is written back unchanged.
 A row keeps its JSON in the column `body`. Arguments and undo data are stored apart, as blobs under their digests.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json
 import sys
 import zlib
+from collections.abc import Collection, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.ledger.model import (
     AS_RECORDED,
@@ -31,12 +30,8 @@ from pyplay.ledger.model import (
     Unreadable,
 )
 from pyplay.ledger.resources.model import Change, ResourceId
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.ledger.key import LedgerKey
+lazy from pyplay.base.source.shapes import JsonObject, ModuleOptions
+lazy from pyplay.ledger.key import LedgerKey
 
 dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 """Return the canonical JSON text of a value."""

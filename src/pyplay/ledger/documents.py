@@ -1,19 +1,13 @@
 """`update` repeats a write of documents or entries if another process has changed them meanwhile."""
 
-from __future__ import annotations
-
 import os
 import time
+from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.errors import ConflictError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.ledger.model import Transaction
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.model import Transaction
+lazy from pyplay.ledger.store.sql import Ledger
 
 _ATTEMPTS = 20
 

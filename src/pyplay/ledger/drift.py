@@ -6,25 +6,17 @@ mode, so a `chmod` by hand is drift, and an edit of the text is not. `Claim.watc
 `cause_of` tells a plan whether it changes a resource because of drift, or because the playbook has changed.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.source.shapes import is_list
-from pyplay.ledger.model import Key, LedgerEntry, Unreadable
+from pyplay.base.source.shapes import ModuleOptions, is_list
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Unreadable
 from pyplay.ledger.readings import Reading, expected_state
 from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
-from pyplay.ledger.resources.model import FILE_CONTENT, Attributes, text_digest
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import Claim
-    from pyplay.ledger.resources.model import Resource
+from pyplay.ledger.resources.model import FILE_CONTENT, Attributes, Resource, text_digest
+lazy from pyplay.ledger.codec import RowCodec
 
 EXISTS = "(exists)"
 """The pseudo-attribute that drifts when a resource appears or disappears."""

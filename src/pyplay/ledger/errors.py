@@ -7,8 +7,6 @@ LedgerError          the database cannot be opened, read or written
 └── LockedError      another process holds a lock
 """
 
-from __future__ import annotations
-
 from pyplay.base.diagnostics.errors import AuthorError
 
 ONLY_APPLY_RECORDS = (

@@ -8,19 +8,15 @@ the rule (`WATCHES`), and each run ends by comparing the stored rules with its o
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.drift import drifted_attributes
-from pyplay.ledger.model import WATCHES, Transaction
+from pyplay.ledger.model import WATCHES, Claim, Key, LedgerEntry, Transaction
 from pyplay.ledger.resources.model import Change
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.claims import Report
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def changed_elsewhere(entry: LedgerEntry | None, report: Report) -> set[str]:

@@ -3,9 +3,8 @@
 `ledger mv`, a play's `moved` and `ledger forget` all go through `KINDS`, so no feature handles a rename itself.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
@@ -25,11 +24,7 @@ from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
 from pyplay.ledger.kinds.secret_runs import SECRET_RUNS
 from pyplay.ledger.kinds.superseded import SUPERSEDED
 from pyplay.ledger.model import Document, Transaction
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 _KINDS = (
     HOST,

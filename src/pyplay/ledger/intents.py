@@ -7,11 +7,10 @@ An intent is stored as a `ChangeRecord`, whose entry is what the change would le
 task. All intents of a scope are in one document.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.claims import Report, own_attributes
@@ -22,16 +21,10 @@ from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machine_records import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import prefetched
-from pyplay.ledger.resources.model import Attributes, Change, Resource
+from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId
 from pyplay.ledger.selection import Selection
 from pyplay.ledger.writer import Writer, store_undo_data
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.resources.model import ResourceId
-    from pyplay.ledger.store.sql import Ledger
-
+lazy from pyplay.ledger.store.sql import Ledger
 
 _EMPTY_DIGEST = hashlib.sha1(usedforsecurity=False).hexdigest()
 

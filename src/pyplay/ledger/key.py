@@ -4,17 +4,13 @@ Keyed digests serve as names and addresses, and cannot be computed again. So a k
 inherits the key of the digests, which its `REKEYED` document holds in encrypted form.
 """
 
-from __future__ import annotations
-
 from base64 import b64decode, b64encode
+from collections.abc import Callable, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, TypedDict
+from typing import TypedDict
 
 from pyplay.base.user_key import DecryptionError, Key
 from pyplay.ledger.errors import LedgerError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 KeyRecord = TypedDict("KeyRecord", {"digest key": str, "replaced": str, "who": str}, total=False)
 """The encrypted key of the digests, if a key has inherited one; or else when the key was replaced, and by whom."""

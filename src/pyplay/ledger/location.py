@@ -9,13 +9,14 @@ from __future__ import annotations
 
 import hashlib
 import os
+from collections.abc import Generator, Sequence
 from configparser import Error as ConfigError
 from configparser import RawConfigParser
 from contextlib import closing, contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Protocol, TypedDict
+from typing import Protocol, TypedDict
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.ownership import other_owner
@@ -26,12 +27,7 @@ from pyplay.base.user_key import Key, ensure_key
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.store.sql import connect
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
-
-    from pyplay.base.config.settings import Settings
-
+lazy from pyplay.base.config.settings import Settings
 
 _SHARING_SETTINGS = ("ledger_url", "workspace")
 _other_checkout: ContextVar[tuple[Path, Path] | None] = ContextVar("other_checkout", default=None)

@@ -5,17 +5,10 @@ applies to different hosts can share a delegate. If it checks a line of a file t
 file, because it would stop if another apply edited that file meanwhile.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Mapping
 
-from pyplay.ledger.model import WORKSPACE
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.ledger.model import Holder
+from pyplay.ledger.model import WORKSPACE, Holder
 
 _RESOURCE = "resource "
 _SHARED = "/"

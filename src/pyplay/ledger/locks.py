@@ -4,26 +4,20 @@ A lock is a lease, which a background thread keeps renewing. If the holder has d
 taken over at once. If it ran on another machine, its locks expire when the lease ends.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import threading
 import time
+from collections.abc import Callable, Collection, Iterable, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Self
+from typing import Self
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.user import who_am_i
 from pyplay.ledger.errors import LedgerError, LockedError, abridged
 from pyplay.ledger.lock_names import scope_lock, shown_name
 from pyplay.ledger.model import Holder
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
-
-    from pyplay.ledger.store.sql import Ledger
-
+lazy from pyplay.ledger.store.sql import Ledger
 
 LEASE = 120.0
 """The seconds after which an unresponsive controller's locks expire."""

@@ -3,9 +3,7 @@
 When a name starts to refer to another machine, its entries are set aside.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Mapping
 
 from pyplay.ledger.kinds.host_record import HOST
 from pyplay.ledger.kinds.intent import INTENT
@@ -16,12 +14,8 @@ from pyplay.ledger.locks import now
 from pyplay.ledger.machines import Machine, MachineRecord, belongs_to, digest_of, is_other_machine, is_proven, updated
 from pyplay.ledger.model import ACTION, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import with_documents
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.claims import Report
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def admitted(ledger: Ledger, reports: Iterable[Report]) -> list[Report]:

@@ -22,16 +22,13 @@ something recorded is sent or carried out. `machine_records` reads and writes th
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import Any, TypedDict
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.errors import abridged
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim, Key
+lazy from pyplay.ledger.model import Claim, Key
 
 type Machine = Mapping[str, Any]
 """A machine identity, or a `MachineRecord`."""

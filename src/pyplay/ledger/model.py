@@ -14,14 +14,11 @@ from __future__ import annotations
 import posixpath
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.ledger.resources.model import DIGESTS, Attributes, Change, ResourceId
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import JsonObject
-
+lazy from pyplay.base.source.shapes import JsonObject
 
 CONTROLLER = "localhost"
 """The scope of everything that runs over the local connection."""

@@ -5,18 +5,15 @@ Users request moves with a play's `moved` keyword or with `pyplay ledger mv`. Ev
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import ResourceId
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
 
 _SYNTAX_HINT = "write host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY, with the same prefix on both sides"
 

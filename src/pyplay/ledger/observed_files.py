@@ -8,23 +8,17 @@ The ledger records it in two places:
   The document is encrypted.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Iterable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.observed import OBSERVED, Observed, ObservedFile
 from pyplay.ledger.model import ACTION, SECRET_TEXT, ChangeRecord, Claim, Document, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import in_groups, with_documents
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.claims import Report
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def record_of_observation(report: Report, run: str, undo_data: str) -> ChangeRecord:

@@ -6,19 +6,13 @@ of the whole secret. HINT is a very short one of its first characters. To search
 position, and whole digests are compared only where it matches.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
+from pyplay.ledger.codec import RowCodec
 from pyplay.ledger.kinds.secrets import SECRETS, SECRETS_NAME
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import Document
-    from pyplay.ledger.store.sql import Ledger
+from pyplay.ledger.model import Document
+lazy from pyplay.ledger.store.sql import Ledger
 
 _HINT_CHARACTERS = 4
 _MIN_LENGTH = 6

@@ -7,19 +7,13 @@ A view shows the rows as they were when it read them, so use it for one step of 
 through it, so it also works in `documents.update`.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import Any, cast
 
 from pyplay.ledger.selection import Entries, Fetched, Selection
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping
-
-    from pyplay.ledger.kinds.base import DocumentKind
-    from pyplay.ledger.model import Document, Key, LedgerEntry, Transaction
-    from pyplay.ledger.store.sql import Ledger
-
+lazy from pyplay.ledger.kinds.base import DocumentKind
+lazy from pyplay.ledger.model import Document, Key, LedgerEntry, Transaction
+lazy from pyplay.ledger.store.sql import Ledger
 
 GROUP_SIZE = 50
 """How many scopes are read together. This limits the memory that a large fleet needs."""

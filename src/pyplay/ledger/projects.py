@@ -5,20 +5,14 @@ stack, `--prune` in either would remove the resources of the other. The ledger t
 each stack.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.kinds.intent import all_intents
 from pyplay.ledger.kinds.projects import PROJECTS
 from pyplay.ledger.model import Transaction
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 _MAX_PROJECTS = 100  # for each stack; a CI system without git may give every job a new path
 

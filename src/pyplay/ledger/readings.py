@@ -10,16 +10,12 @@ An archive, a checkout or a copied tree also has a *manifest*, with the state of
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Callable, Iterable, Mapping
+from typing import NamedTuple
 
-from pyplay.ledger.model import AS_RECORDED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import LedgerEntry, Transaction
-    from pyplay.ledger.resources.model import Attributes
+from pyplay.ledger.model import AS_RECORDED, LedgerEntry, Transaction
+from pyplay.ledger.resources.model import Attributes
+lazy from pyplay.ledger.codec import RowCodec
 
 FILE_ATTRIBUTES = ("type", "content", "owner", "group", "mode")
 """The attributes that a manifest has for each file, in this order. None stands for one that is not compared."""

@@ -11,18 +11,15 @@ from __future__ import annotations
 
 import hashlib
 import json
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+lazy from pathlib import PurePath
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.revision import REVISION, RevisionBlobs
 from pyplay.ledger.model import Transaction
 from pyplay.ledger.prefetch import in_groups
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-    from pathlib import PurePath
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 BLOB_PREFIX = "revision "
 _LARGE_BYTES = 1 << 16  # the document has the sizes only of files that are larger

@@ -8,17 +8,11 @@ Each such machine has a document, which starts out as `{}`. A later apply adds i
 paths of those files that it has not checked. So `{"site.yml": []}` means that all files of `site.yml` are checked.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 from pyplay.ledger.kinds.secret_runs import SECRET_RUNS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.ledger.model import Claim, Document, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
+from pyplay.ledger.model import Claim, Document, LedgerEntry
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def with_secret_run(ledger: Ledger, machines: Iterable[str]) -> list[Document]:

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Mapping
 from enum import Enum, auto
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.ledger.model import Document, Key, LedgerEntry
+lazy from pyplay.ledger.model import Document, Key, LedgerEntry
 
 
 class Entries(Enum):

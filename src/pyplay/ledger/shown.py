@@ -1,18 +1,12 @@
 """Convert ledger entries to the JSON that `pyplay ledger` shows. Secrets are left out."""
 
-from __future__ import annotations
+from collections.abc import Mapping
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
-from pyplay.ledger.model import ON_DESTROY
+from pyplay.ledger.model import ON_DESTROY, Claim, LedgerEntry
 from pyplay.ledger.resources.kept import is_original_lost
 from pyplay.ledger.resources.model import DIGESTS, Attributes
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 ENCRYPTED = "(sealed)"
 _WORDS = {"adopted": "modified", "observed": "pre-existing", "left": "not removed"}  # in text, by the JSON value

@@ -9,26 +9,20 @@ After `lineinfile` has written the secret A, and then B in its place, three thin
 The undo data of an account that pyplay has created has its first password, although a removal deletes the account.
 """
 
-from __future__ import annotations
-
 import json
 import zlib
 from base64 import b64decode
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
-from pyplay.ledger.model import Key, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.resources.kept import with_texts
 from pyplay.ledger.writer import store_undo_data
 from pyplay.remote.module_utils.undo.edits import hidden, revert  # pyright: ignore[reportUnknownVariableType]  # code for hosts
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim, LedgerEntry, Transaction
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 type _Call = list[dict[str, Any]]
 """The edits of one module call. See `remote.module_utils.undo.edits`."""

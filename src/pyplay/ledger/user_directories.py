@@ -3,15 +3,10 @@
 A host checks their owners when a user gets a UID. That finds a home in an unusual location without a search.
 """
 
-from __future__ import annotations
-
 import posixpath
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable
 
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from pyplay.ledger.model import LedgerEntry
+lazy from pyplay.ledger.model import LedgerEntry
 
 MAX_DIRECTORIES = 1000
 

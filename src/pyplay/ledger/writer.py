@@ -9,15 +9,15 @@
 The controller writes many reports at once. It needs no lock for that, because the write is retried after a conflict.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.claims import (
     MANY_CLAIMS,
     ClaimIndex,
@@ -52,12 +52,7 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.ledger.selection import Entries, Selection
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class EditChain:

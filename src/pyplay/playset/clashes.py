@@ -4,25 +4,18 @@ Parameters are passed as extra variables, which have the highest precedence. A g
 hides a variable of the same name, wherever the playbook defines it.
 """
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.reserved import RESERVED
-from pyplay.playset.application import passed_parameters
+from pyplay.playset.application import Application, Spec, passed_parameters
 from pyplay.playset.playbook_names import PlaybookNames, names_read
 from pyplay.playset.search_paths import SearchPaths, search_paths
 from pyplay.playset.snapshots import Snapshots, file_in
 from pyplay.playset.values import for_display
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
-    from typing import Any
-
-    from pyplay.playset.application import Application, Spec
 
 _WAY_OUT = "set `pass_parameters: false` in the playset, and list what the playbook needs in the template's `vars`"
 _RENAME = 'pass it under another name in the template\'s `vars`, such as `stage: "{{ environment }}"`'

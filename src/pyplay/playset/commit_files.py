@@ -9,15 +9,11 @@ from __future__ import annotations
 import os
 import posixpath
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
 
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.git import DIRECTORY, LINK, SUBMODULE, TreeEntry
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.playset.git import Repository
+from pyplay.playset.git import DIRECTORY, LINK, SUBMODULE, Repository, TreeEntry
 
 _MAX_LINKS = 40  # in one path, as on Linux
 _MAX_ENTRIES = 1_000_000  # a few links to directories can multiply a tree

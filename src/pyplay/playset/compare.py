@@ -8,18 +8,15 @@ Such an action is reported but not carried out.
 from __future__ import annotations
 
 import marshal
+from collections.abc import Iterator, Mapping, Sequence
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_map
 from pyplay.playset.values import digest, is_tagged
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.playset.application import Spec
-    from pyplay.playset.definition.model import Playset
+lazy from pyplay.playset.application import Spec
+lazy from pyplay.playset.definition.model import Playset
 
 
 class Action(StrEnum):

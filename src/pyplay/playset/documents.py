@@ -4,23 +4,18 @@ A *reconcile* decides which applications a playset should have, and a *rollout* 
 the state of one application in a rollout.
 """
 
-from __future__ import annotations
+from collections.abc import Collection
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
+from pyplay.playset.definition.model import Playset
 from pyplay.playset.generators.generate import kind_of
 from pyplay.playset.rollout.gates import RolloutStatus, compute_status
 from pyplay.playset.rollout.state import Health, Member, Phase, Rollout
 from pyplay.playset.rollout.verdict import verdict
 from pyplay.playset.sync.events import timestamp
 from pyplay.playset.values import for_display
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.playset.application import Application
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.reconcile import Reconciled
+lazy from pyplay.playset.application import Application
+lazy from pyplay.playset.reconcile import Reconciled
 
 
 def application_document(application: Application, playset: Playset) -> dict[str, Any]:

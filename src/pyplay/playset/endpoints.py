@@ -1,16 +1,17 @@
 """Sending JSON to a program or a URL, for plugin generators and notifications."""
 
-from __future__ import annotations
-
 import json
 import os
 import re
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
+lazy from pathlib import Path
 
 from pyplay.base.shortening import shorten
 from pyplay.base.source import inputs
 from pyplay.base.source.text import origin_of
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.base.source.yaml import read_text
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.download import chunks
@@ -21,12 +22,6 @@ from pyplay.playset.definition.parse import seconds
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.programs import LimitError, run_limited
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from pyplay.base.source.vault import VaultSecrets
 
 MAX_RESPONSE_BYTES = 32 << 20
 

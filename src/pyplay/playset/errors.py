@@ -1,14 +1,9 @@
 """The exception that the playset package raises for user errors."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 class PlaysetError(AuthorError):

@@ -6,16 +6,14 @@ import os
 import posixpath
 import re
 import tempfile
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+lazy from pathlib import Path
 
 from pyplay.base.shortening import shorten
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.programs import LimitError, file_lock, run_limited
 from pyplay.playset.values import digest
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
 
 _TIMEOUT = 600
 _MAX_OUTPUT = 64 << 20  # a tiny repository can hold a tree with billions of entries

@@ -1,7 +1,5 @@
 """Check that the values from a playset or a generator are safe to store, display and pass to a run."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -9,15 +9,15 @@ templates, which could call a lookup.
 
 # ruff: noqa: ARG002  # the parameters of a protocol
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.reserved import RESERVED
 from pyplay.base.source.shapes import is_list, is_map
@@ -25,16 +25,11 @@ from pyplay.base.source.yaml import load_file
 from pyplay.language.collections.finder import Collections
 from pyplay.language.playbook.loader import PlaybookLoader
 from pyplay.language.playbook.mentions import Mentions
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.playset.definition.selector import as_list
 from pyplay.run.reachable import Reachable, files_like
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic, Origin
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.playset.search_paths import SearchPaths
+lazy from pyplay.playset.search_paths import SearchPaths
 
 _JINJA = TemplateEnvironment(Settings(jinja2_extensions=("jinja2.ext.do", "jinja2.ext.loopcontrols"))).jinja
 _CONDITIONS = frozenset({"when", "until", "changed_when", "failed_when", "that", "var"})

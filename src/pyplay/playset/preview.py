@@ -4,24 +4,20 @@ from __future__ import annotations
 
 import operator
 import time
+from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from typing import TYPE_CHECKING, Any, NotRequired, TypedDict, cast
+from typing import Any, NotRequired, TypedDict, cast
 
+from pyplay.ledger.model import Key
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
-from pyplay.playset.rollout.state import Phase
+from pyplay.playset.rollout.state import Member, Phase
 from pyplay.playset.sync.claims import planned_keys
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
-
-    from pyplay.ledger.model import Key
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.project import Project
-    from pyplay.playset.reconcile import Reconciled
-    from pyplay.playset.rollout.state import Member
-    from pyplay.state.plan.model.schema import PlanDocument
+lazy from pyplay.playset.definition.model import Playset
+lazy from pyplay.playset.project import Project
+lazy from pyplay.playset.reconcile import Reconciled
+lazy from pyplay.state.plan.model.schema import PlanDocument
 
 
 class Sync(TypedDict):

@@ -1,7 +1,5 @@
 """Helpers for child processes: inheritable file locks, limits on time and output, and termination."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import selectors
@@ -9,12 +7,10 @@ import signal
 import subprocess
 import tempfile
 import time
+from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from typing import IO, TYPE_CHECKING, cast
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
-    from pathlib import Path
+from typing import IO, cast
+lazy from pathlib import Path
 
 _GRACE_SECONDS = 5
 _CHUNK_BYTES = 1 << 16

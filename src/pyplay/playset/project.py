@@ -8,11 +8,12 @@ from __future__ import annotations
 import json
 import os
 import sys
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, suppress
 from dataclasses import replace
 from functools import cache, cached_property, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Self
 from urllib.parse import quote
 
 from pyplay.base.dataclass import dataclass
@@ -23,13 +24,16 @@ from pyplay.base.portable import path_of_descriptor
 from pyplay.base.source import inputs
 from pyplay.base.source.diagnostic_text import escape
 from pyplay.base.source.project_roots import project_name, project_root
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import JsonValue, is_list, is_map
 from pyplay.base.source.text import SourceList, SourceMap, Trusted
 from pyplay.language.inventory.export import InventoryView
 from pyplay.language.inventory.load import load_inventory
+from pyplay.language.inventory.model import Inventory
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.locks import is_dead
+from pyplay.playset.application import Application
 from pyplay.playset.clashes import Clashes
+from pyplay.playset.definition.model import Playset
 from pyplay.playset.definition.parse import parse_playsets
 from pyplay.playset.definition.text_rules import load_playset_file
 from pyplay.playset.errors import PlaysetError
@@ -42,6 +46,7 @@ from pyplay.playset.search_paths import SearchPaths
 from pyplay.playset.snapshots import Snapshots
 from pyplay.playset.sync.children import Children
 from pyplay.playset.sync.commands import Setup
+from pyplay.playset.sync.events import Event
 from pyplay.playset.sync.jobs import ProcessJobs
 from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.templates import Templates
@@ -49,19 +54,9 @@ from pyplay.playset.text import Line, event_line
 from pyplay.report.masking import mask_texts
 from pyplay.report.shown import printable
 from pyplay.run.opening import open_quietly
-from pyplay.run.request import RunRequest
+from pyplay.run.request import Caller, RunRequest
 from pyplay.state.recording.controller.opening import check_workspace, open_ledger
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonValue
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.playset.application import Application
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.endpoints import Endpoint
-    from pyplay.playset.sync.events import Event
-    from pyplay.run.request import Caller
+lazy from pyplay.playset.endpoints import Endpoint
 
 WATCHING = "playset sync --watch"
 """The operation in the lock of a controller that takes requests from `sync --app`."""
@@ -222,8 +217,6 @@ class Project:
 
     def endpoint(self, options: Mapping[str, Any]) -> Endpoint:
         """Return the external program or HTTP server that `options`, a mapping from the playset file, describes."""
-        from pyplay.playset.endpoints import Endpoint  # noqa: PLC0415  # HTTP and TLS take 50 ms to import
-
         return Endpoint(options, self.path.parent, self.context.vault, os.environ)
 
     @cached_property

@@ -8,8 +8,8 @@ rendered template of one application.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -17,19 +17,15 @@ from pyplay.base.source.text import origin_of
 from pyplay.language.inventory.patterns import select_names
 from pyplay.playset.application import Application, Spec
 from pyplay.playset.compare import Action, Difference, compare
+from pyplay.playset.definition.model import Playset
 from pyplay.playset.errors import PlaysetError
+from pyplay.playset.generators.base import Context
 from pyplay.playset.generators.generate import generate
 from pyplay.playset.render import render
+from pyplay.playset.rollout.state import Rollout
 from pyplay.playset.rollout.transitions import desire, remove, rename
 from pyplay.playset.values import digest, for_display
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.generators.base import Context
-    from pyplay.playset.rollout.state import Rollout
-    from pyplay.playset.snapshots import Snapshots
+lazy from pyplay.playset.snapshots import Snapshots
 
 
 @dataclass(frozen=True)

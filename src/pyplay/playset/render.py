@@ -3,12 +3,11 @@
 Each result is the *spec* of one application (see `application.py`).
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic
@@ -17,16 +16,11 @@ from pyplay.playset.definition.model import NAME_PATTERN, Playset
 from pyplay.playset.definition.parse import template_for
 from pyplay.playset.definition.selector import as_list
 from pyplay.playset.errors import PlaysetError
+from pyplay.playset.generators.base import Parameters
 from pyplay.playset.generators.generate import describe, kind_of
-from pyplay.playset.templates import contains_template
+from pyplay.playset.templates import Templates, contains_template
 from pyplay.playset.values import encode, for_display
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.playset.application import Spec
-    from pyplay.playset.generators.base import Parameters
-    from pyplay.playset.templates import Templates
+lazy from pyplay.playset.application import Spec
 
 _MAX_ERRORS = 5
 _NAME = re.compile(NAME_PATTERN)

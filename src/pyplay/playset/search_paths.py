@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.config.settings_load import read_config
 from pyplay.playset.values import digest
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 
 class SearchPaths(NamedTuple):

@@ -6,36 +6,29 @@ those of a local playbook, among its revisions. It has a file that git ignores o
 A *spec* is the rendered template of one application.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os
 import shutil
 import tempfile
+from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.lfs import find_pointer
 from pyplay.base.source.git import ignored_files
 from pyplay.ledger.kinds.revision import REVISION
-from pyplay.ledger.revisions import drop_revisions, load_revision, playset_revision, save_revision
+from pyplay.ledger.revisions import StoredRevision, drop_revisions, load_revision, playset_revision, save_revision
 from pyplay.playset.commit_files import CommitFiles
 from pyplay.playset.definition.model import DAY
 from pyplay.playset.errors import PlaysetError
+from pyplay.playset.git import Repositories
 from pyplay.playset.values import digest
 from pyplay.report.shown import join_names
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping
-
-    from pyplay.ledger.revisions import StoredRevision
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.playset.application import Application, Spec
-    from pyplay.playset.git import Repositories
-    from pyplay.playset.rollout.state import Rollout
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.playset.application import Application, Spec
+lazy from pyplay.playset.rollout.state import Rollout
 
 _MAX_BYTES, _MAX_FILES = 256 << 20, 100_000
 _EXCLUDED_NAMES = frozenset({".git", ".pyplay", ".venv", ".ansible", "__pycache__", "nohup.out"})

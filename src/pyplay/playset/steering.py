@@ -3,27 +3,21 @@
 The docstring of `pyplay.playset` explains the terms, such as rollout, member and soak.
 """
 
-from __future__ import annotations
-
 import sys
 import time
+from collections.abc import Iterator
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.playset.compare import Action
 from pyplay.playset.project import Project, check_names
 from pyplay.playset.rollout.orders import Order
+from pyplay.playset.rollout.state import Rollout
 from pyplay.playset.rollout.transitions import desire
 from pyplay.playset.sync.syncer import Syncer
 from pyplay.playset.text import Line, difference_line
 from pyplay.report.shown import join_names
 from pyplay.state.recording.controller.opening import check_workspace
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.playset.rollout.state import Rollout
 
 _DRY_RUN = Line("Dry run: nothing was changed.")
 

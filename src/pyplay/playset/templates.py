@@ -8,19 +8,17 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Callable, Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import unquote
+lazy from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.language.templating.syntax import has_template
 from pyplay.playset.errors import PlaysetError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
 
 REMOTE_REPOSITORY = re.compile(r"(https?|ssh|git)://[^-\s]\S*|\w[\w.@-]*:(?!:|//)\S+")
 _SERVER = re.compile(r"\w+://[^/]*|[^:/]*:")

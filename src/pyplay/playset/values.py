@@ -10,8 +10,6 @@ that starts with `!`:
 - `!pairs`: a mapping whose keys are not all ordinary strings
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from datetime import date, datetime

@@ -5,19 +5,35 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.report.display_options import OutputOptions, ResultFormat
 from pyplay.report.names import MACHINE_READABLE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import Reporter
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.report.output import Output
+lazy from pyplay.report.reporters.command_lines import CommandLinesReporter
+lazy from pyplay.report.reporters.dense import DenseReporter
+lazy from pyplay.report.reporters.json_document import JsonReporter
+lazy from pyplay.report.reporters.json_lines import JsonLinesReporter
+lazy from pyplay.report.reporters.junit import JunitOptions, JunitReporter
+lazy from pyplay.report.reporters.minimal import MinimalReporter
+lazy from pyplay.report.reporters.minimal_terminal import MinimalTerminalReporter
+lazy from pyplay.report.reporters.oneline import OneLineReporter
+lazy from pyplay.report.reporters.quiet import QuietReporter
+lazy from pyplay.report.reporters.terminal import TerminalReporter
+lazy from pyplay.report.reporters.text import TextReporter
+lazy from pyplay.report.reporters.timing import (
+    ProfileOptions,
+    ProfileRolesReporter,
+    ProfileTasksReporter,
+    TimerReporter,
+)
+lazy from pyplay.report.reporters.tree import TreeReporter
+lazy from pyplay.report.reporters.unixy import UnixyReporter
+lazy from pyplay.tasks.contract.events import Reporter
 
 _UNLIMITED_WIDTH = 1_000_000  # columns
 _VARIANTS = {
@@ -83,24 +99,16 @@ class ReporterFactory:
         return self._default(**_VARIANTS[name]) if name in _VARIANTS else getattr(self, f"_{name}")()
 
     def _default(self, **changes: Any) -> Reporter:
-        from pyplay.report.reporters.text import TextReporter  # noqa: PLC0415
-
         return TextReporter(self.output, replace(self.display_options, **changes))
 
     def for_terminal(self, name: str) -> Reporter:
         """Return the variant of `default` or `minimal` for a person at a terminal."""
         if name == "minimal":
-            from pyplay.report.reporters.minimal_terminal import MinimalTerminalReporter  # noqa: PLC0415
-
             return MinimalTerminalReporter(self.output, self.display_options)
-        from pyplay.report.reporters.terminal import TerminalReporter  # noqa: PLC0415
-
         return TerminalReporter(self.output, self.display_options)
 
     def command_lines(self) -> Reporter:
         """Return the reporter for `--live`."""
-        from pyplay.report.reporters.command_lines import CommandLinesReporter  # noqa: PLC0415
-
         return CommandLinesReporter(self.output)
 
     def _yaml(self) -> Reporter:
@@ -110,33 +118,21 @@ class ReporterFactory:
         return self._default(format=replace(self.display_options.format, sections=True))
 
     def _unixy(self) -> Reporter:
-        from pyplay.report.reporters.unixy import UnixyReporter  # noqa: PLC0415
-
         return UnixyReporter(self.output, self.display_options)
 
     def _dense(self) -> Reporter:
-        from pyplay.report.reporters.dense import DenseReporter  # noqa: PLC0415
-
         return DenseReporter(self.output)
 
     def _minimal(self) -> Reporter:
-        from pyplay.report.reporters.minimal import MinimalReporter  # noqa: PLC0415
-
         return MinimalReporter(self.output, self.display_options)
 
     def _oneline(self) -> Reporter:
-        from pyplay.report.reporters.oneline import OneLineReporter  # noqa: PLC0415
-
         return OneLineReporter(self.output, self.display_options)
 
     def _null(self) -> Reporter:
-        from pyplay.report.reporters.quiet import QuietReporter  # noqa: PLC0415
-
         return QuietReporter(self.output)
 
     def _json(self) -> Reporter:
-        from pyplay.report.reporters.json_document import JsonReporter  # noqa: PLC0415
-
         return JsonReporter(
             self.output,
             indent=max(0, self.settings.json_indent),
@@ -144,24 +140,16 @@ class ReporterFactory:
         )
 
     def _jsonl(self) -> Reporter:
-        from pyplay.report.reporters.json_lines import JsonLinesReporter  # noqa: PLC0415
-
         indent = max(0, self.settings.json_indent) if "json_indent" in self.settings.origins else 0
         return JsonLinesReporter(self.output, indent=indent, custom_stats=self.display_options.custom_stats)
 
     def _tree(self) -> Reporter:
-        from pyplay.report.reporters.tree import TreeReporter  # noqa: PLC0415
-
         return TreeReporter(self.output, self.settings.tree_directory, self.warn)
 
     def _timer(self) -> Reporter:
-        from pyplay.report.reporters.timing import TimerReporter  # noqa: PLC0415
-
         return TimerReporter(self.output)
 
     def _profile_tasks(self) -> Reporter:
-        from pyplay.report.reporters.timing import ProfileOptions, ProfileTasksReporter  # noqa: PLC0415
-
         settings = self.settings
         limit = settings.profile_tasks_output_limit
         options = ProfileOptions(
@@ -173,13 +161,9 @@ class ReporterFactory:
         return ProfileTasksReporter(self.output, options)
 
     def _profile_roles(self) -> Reporter:
-        from pyplay.report.reporters.timing import ProfileRolesReporter  # noqa: PLC0415
-
         return ProfileRolesReporter(self.output, summary_only=self.settings.profile_roles_summary_only)
 
     def _junit(self) -> Reporter:
-        from pyplay.report.reporters.junit import JunitOptions, JunitReporter  # noqa: PLC0415
-
         settings = self.settings
         options = JunitOptions(
             directory=settings.junit_output_dir,

@@ -1,13 +1,8 @@
 """Write reporters' files atomically, because other programs read them."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 
 def write_atomically(path: str | os.PathLike[str], lines: Iterable[str], *, is_private: bool = False) -> None:

@@ -1,18 +1,15 @@
 """Format the `diff` key of a task's result as a unified diff."""
 
-from __future__ import annotations
-
 import io
 import json
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.report.colour import paint
 from pyplay.report.dump import indent_for
 from pyplay.report.shown import printable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
+lazy from pyplay.report.unified import MAX_COMPARISONS, unified_diff
 
 _HEADER_LINES = 2
 _COMPARISONS_PER_LINE = 16  # enough for an ordinary diff, however many there are
@@ -75,8 +72,6 @@ def _unified_lines(
     before: str, after: str, before_header: str, after_header: str, context: int, *, parts: int
 ) -> tuple[str, ...]:
     """Return the lines of one of a result's diffs. All its `parts` share one limit on the work."""
-    from pyplay.report.unified import MAX_COMPARISONS, unified_diff  # noqa: PLC0415  # most runs show no differences
-
     old, new = _split_lines(before), _split_lines(after)
     limit = max(MAX_COMPARISONS // parts, min(MAX_COMPARISONS, _COMPARISONS_PER_LINE * len(old)))
     lines: list[str] = []

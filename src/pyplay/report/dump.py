@@ -1,18 +1,14 @@
 """Format result values as JSON."""
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Iterable
 from datetime import date, datetime, time
 from itertools import chain
 from json.encoder import encode_basestring
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.source.shapes import is_map
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _JSON_LITERALS: dict[Any, str] = {True: "true", False: "false", None: "null"}
 _UNSAFE = "[\x80-\x9f\u2028\u2029\ud800-\udfff]"

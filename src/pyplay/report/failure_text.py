@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ResultView, is_list
 from pyplay.report.dump import dump
 from pyplay.report.failures import EXITED_WITH, failure_reason, plain_message, without_contradiction
 from pyplay.report.shown import clean
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.source.shapes import ResultView
 
 _TEXT_KEYS = ("stdout", "stderr", "module_stdout", "module_stderr", "exception")
 _NEVER_SHOWN = frozenset({"msg", "stdout_lines", "stderr_lines", "unreachable", "evaluated_to", "failed_when_result"})

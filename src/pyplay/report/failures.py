@@ -3,17 +3,11 @@
 When a task fails in the same way on many hosts, the text reporters show these details only for the first host.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from pyplay.report.places import excerpt, origin_at
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import ResultView
+lazy from pyplay.base.source.shapes import ResultView
 
 _NON_ZERO = "The command exited with a non-zero return code. Its status was"  # playbooks test these words
 EXITED_WITH = "The command exited with status"

@@ -6,15 +6,12 @@ Each item of such a loop has the whole value in its result, so masking every mem
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Callable
 from itertools import islice
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 MIN_MEMBERS = 32
 """Smaller values are masked whole."""

@@ -1,18 +1,11 @@
 """The parts of output lines: a result's host, loop item and values, a task's arguments, and meta actions."""
 
-from __future__ import annotations
+from collections.abc import Callable, Mapping, Sequence
 
-from typing import TYPE_CHECKING
-
+from pyplay.base.source.shapes import Result, ResultView
 from pyplay.report.places import without_password_in
-from pyplay.tasks.contract.events import CENSORED_ITEM
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Result, ResultView
-    from pyplay.tasks.contract.events import TaskStart
-    from pyplay.tasks.contract.messages import ItemResult, TaskResult
+from pyplay.tasks.contract.events import CENSORED_ITEM, TaskStart
+lazy from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 _META_MESSAGES: Mapping[str, str] = {
     "clear_facts": "facts cleared",

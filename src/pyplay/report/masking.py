@@ -4,12 +4,11 @@ Reporters escape text in their own ways (XML, YAML folding, nested JSON), after 
 Values are therefore masked first, once for all reporters.
 """
 
-from __future__ import annotations
-
 import datetime as dt
+from collections.abc import Callable
 from dataclasses import fields
 from functools import cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic
@@ -21,10 +20,7 @@ from pyplay.report.growing import MIN_MEMBERS, RememberingMask
 from pyplay.tasks.contract.events import Event, InterruptedTask, Subject, TaskStart
 from pyplay.tasks.contract.messages import FileChange, ItemResult, JobReport, TaskResult
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    Mask = Callable[[str], str]
+type Mask = Callable[[str], str]
 
 _MAX_DECIMAL_BITS = 4096  # longer numbers are skipped, because Python limits conversion to decimal
 

@@ -6,16 +6,13 @@ A run has exactly one *stdout reporter*, which prints the main output, and any n
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Sequence
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.deprecated import CALLBACKS, deprecated
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.prefixes import CORE_COLLECTIONS, POSIX_COLLECTION
 from pyplay.language.collections.homes import home_hint
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
 
 _REPLACED_COLLECTIONS = frozenset({*CORE_COLLECTIONS, POSIX_COLLECTION, "community.general"})
 STDOUT_REPORTERS = frozenset(

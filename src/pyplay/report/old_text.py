@@ -9,12 +9,11 @@ hidden, except for what is known to be safe:
 Callers use `secret_files.SecretFiles.shown`, which knows the files that this is for.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from bisect import bisect
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.shortening import common_start
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
@@ -22,11 +21,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.secrecy.index import mask_spans
 from pyplay.ledger.resources.model import text_digest
 from pyplay.remote.module_utils.no_log import MASK, texts_in
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 HIDDEN = "(hidden)"
 ALSO_HIDDEN = "(also hidden)"  # on the new side, so that two hidden lines still differ

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.wrapping import wrap
@@ -12,11 +13,7 @@ from pyplay.report.colour import PALETTE, paint
 from pyplay.report.diffs import diff_text
 from pyplay.report.shown import escape_for_file, printable
 from pyplay.tasks.contract.events import Reporter, RunEnd
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.diagnostics.repeated_warnings import RepeatedWarnings
+lazy from pyplay.base.diagnostics.repeated_warnings import RepeatedWarnings
 
 _JSON_STRING = re.compile(r'"([^"\\]*(?:\\.[^"\\]*)*)"(:)?')  # with the colon that follows a key
 

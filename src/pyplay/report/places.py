@@ -1,13 +1,12 @@
 """Parse the `file:line:column` locations in events, and show the source lines that they point to."""
 
-from __future__ import annotations
-
 import re
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.remote.module_utils.no_log import MASK, mask_logins
 from pyplay.remote.module_utils.secret_names import SECRET_WORD
+lazy from pyplay.base.source.diagnostic_text import render_text, source_line
 
 _BEFORE_CREDENTIAL = (
     rf"(?i)(?:(?<!update_){SECRET_WORD}"
@@ -37,8 +36,6 @@ def excerpt(origin: Origin | None, *, private: bool = False) -> str:
     """
     if not origin:
         return ""
-    from pyplay.base.source.diagnostic_text import render_text  # noqa: PLC0415
-
     return render_text(without_password(Diagnostic("", "", origin)), show_source=not private).partition("\n")[2]
 
 
@@ -57,6 +54,4 @@ def without_password(diagnostic: Diagnostic) -> Diagnostic:
     """
     if diagnostic.origin is None or diagnostic.source is not None:
         return diagnostic
-    from pyplay.base.source.diagnostic_text import source_line  # noqa: PLC0415
-
     return replace(diagnostic, source=without_password_in(source_line(diagnostic.origin) or ""))

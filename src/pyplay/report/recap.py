@@ -1,18 +1,12 @@
 """The recap: one line per host, and the values from set_stats."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
 from pyplay.report.dump import dump
 from pyplay.report.shown import join_names
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import HostStats, InterruptedTask
-
+lazy from pyplay.report.output import Output
+lazy from pyplay.tasks.contract.events import HostStats, InterruptedTask
 
 _HOST_COLUMNS = 26
 _COLOURS = {

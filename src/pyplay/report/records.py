@@ -3,20 +3,15 @@
 The keys match those of Ansible's callbacks `json` and `jsonl`, so that existing parsers keep working.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.report.places import line_of
 from pyplay.report.shown import NO_TRACEBACK, censor
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.tasks.contract.events import HostStats, PlayStart, RunEnd, TaskStart
-    from pyplay.tasks.contract.messages import ItemResult, TaskResult
+lazy from pyplay.base.source.shapes import ResultView
+lazy from pyplay.tasks.contract.events import HostStats, PlayStart, RunEnd, TaskStart
+lazy from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 _STATE_KEYS = ("failed", "skipped")
 """Keys that a task's record has only if they are true. The records of loop items never have them."""

@@ -1,16 +1,11 @@
 """Format a result's values for its output line."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from pyplay.base.source.shapes import ResultView
 from pyplay.report.dump import dump
 from pyplay.report.failures import without_contradiction
 from pyplay.report.shown import clean, is_verbose
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.report.display_options import ResultFormat
+lazy from pyplay.report.display_options import ResultFormat
+lazy from pyplay.report.yaml_dump import dump_yaml
 
 
 def result_text(
@@ -25,8 +20,6 @@ def result_text(
     if form.sections:
         return with_sections(shown, form.indent)
     if form.yaml:
-        from pyplay.report.yaml_dump import dump_yaml  # noqa: PLC0415  # PyYAML's dumper is slow to import
-
         return dump_yaml(shown, form)
     if form.pretty is not None:
         pretty = form.pretty

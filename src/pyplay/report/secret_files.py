@@ -4,28 +4,29 @@ A file is known by several *names*, since a diff has only the path as its task s
 content, or, for the likes of a crontab, the module that writes it.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
 
 from pyplay.base.source.clear_text import ClearText
 from pyplay.base.source.shapes import is_map
+from pyplay.base.source.vault import VaultSecrets
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.model import SECRET_TEXT
 from pyplay.ledger.resources.model import DIGESTS, Resource, ResourceId, text_digest
 from pyplay.remote.module_utils.no_log import MASK, texts_in
 from pyplay.report.old_text import ALSO_HIDDEN, HIDDEN, OldText, Writer, layout_of, without_removed_lines
 from pyplay.report.unused_secrets import UnusedSecrets
+lazy from pyplay.ledger.kinds.observed import OBSERVED
+lazy from pyplay.ledger.kinds.secret_runs import SECRET_RUNS
+lazy from pyplay.ledger.observed_files import ObservedFiles
+lazy from pyplay.ledger.old_secrets import OldSecrets
+lazy from pyplay.ledger.prefetch import each_scope
+lazy from pyplay.ledger.secret_runs import content_claims, unread_files
+lazy from pyplay.ledger.selection import Entries
+lazy from pyplay.ledger.store.sql import Ledger
 
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
-
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.ledger.old_secrets import OldSecrets
-    from pyplay.ledger.store.sql import Ledger
-
-    Diff = Mapping[str, Any]
+type Diff = Mapping[str, Any]
 
 HAD_SECRET = "_had_secret"  # noqa: S105  # a key
 """The key with which a plan marks the diff of such a file, for its apply."""
@@ -78,19 +79,10 @@ class SecretFiles:
 
     def add_old_secrets(self, ledger: Ledger) -> None:
         """Learn to `recognize` the secrets that any run of the project has used."""
-        from pyplay.ledger.old_secrets import OldSecrets  # noqa: PLC0415  # only beside a ledger
-
         self._old_secrets = self._old_secrets or OldSecrets(ledger)
 
     def add_recorded(self, ledger: Ledger, scopes: Iterable[str]) -> None:
         """Add the files on the machines `scopes` to which, according to `ledger`, a secret was ever written."""
-        from pyplay.ledger.kinds.observed import OBSERVED  # noqa: PLC0415
-        from pyplay.ledger.kinds.secret_runs import SECRET_RUNS  # noqa: PLC0415
-        from pyplay.ledger.observed_files import ObservedFiles  # noqa: PLC0415
-        from pyplay.ledger.prefetch import each_scope  # noqa: PLC0415
-        from pyplay.ledger.secret_runs import content_claims, unread_files  # noqa: PLC0415
-        from pyplay.ledger.selection import Entries  # noqa: PLC0415
-
         new_scopes = set(scopes) - self.scopes_read
         # Tasks may name a file by another path than its entry. By the digest of their arguments, which are read last:
         unread_calls: dict[str, object] = {}  # the digest of what pyplay wrote

@@ -1,15 +1,10 @@
 """Prepare results for display: remove internals, no_log values and control characters."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Sequence
+from typing import Any, cast
 
 from pyplay.language.playbook.action_table import traits_of
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import Result, ResultView
+lazy from pyplay.base.source.shapes import Result, ResultView
 
 MAX_NAMED_HOSTS = 5
 CENSORED = "the output has been hidden due to the fact that 'no_log: true' was specified for this result"

@@ -1,16 +1,11 @@
 """Unified diffs in bounded time, since a hostile host may send texts that are slow to compare."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
+from collections.abc import Iterator, Sequence
 from difflib import Match, SequenceMatcher
 from itertools import accumulate
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    Change = tuple[str, int, int, int, int]
+type Change = tuple[str, int, int, int, int]
 
 MAX_COMPARISONS = 3_000_000
 """How many pairs of equal lines a diff may examine. That is about half a second of work.

@@ -4,26 +4,20 @@ Ansible may have written the file, with a password that the release no longer ne
 environment, a vault or an ignored file still has it, or else by the name before it, as in `password = …`.
 """
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import PyplayError
-from pyplay.base.source.vault import Secret, VaultText
+from pyplay.base.source.vault import Secret, VaultSecrets, VaultText
 from pyplay.base.source.yaml import load_file
 from pyplay.language.templating.secrecy.hidden import is_common
 from pyplay.language.templating.secrecy.named import Hint, hint_of, is_secret, members_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.source.clear_text import ClearText
-    from pyplay.base.source.vault import VaultSecrets
+lazy from pyplay.base.source.clear_text import ClearText
 
 _MAX_FILES = 200  # decrypting one takes milliseconds
 _MAX_VALUES = 2000

@@ -1,21 +1,16 @@
 """Print warnings and deprecations, without repeating any within a run. Further ones of a kind are only counted."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Mapping
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import OLD_FORMS, ONCE_PER_LOCATION, ONCE_PER_RUN, SPELLINGS
 from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 from pyplay.report.places import origin_at, without_password
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.report.output import Output
-
+lazy from pyplay.base.source.diagnostic_text import CORE_TAGS, render_text
+lazy from pyplay.base.source.shapes import ResultView
+lazy from pyplay.report.output import Output
 
 _COLOURS = {Severity.DEPRECATION: "deprecate", Severity.NOTE: "verbose"}
 _NO_LOG_NOTICE = "this task's warnings are hidden by no_log"
@@ -25,8 +20,6 @@ _PARTICULARS = re.compile(r"""(?<!\w)'.*?'(?=[\s.,:;]|$)|"[^"\n]*"|`[^`\n]*`|\(\
 
 def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
     """Format a warning: message, location, notes and help. `core_form` adds the prefix `[WARNING]: `."""
-    from pyplay.base.source.diagnostic_text import CORE_TAGS, render_text  # noqa: PLC0415
-
     tag = f"[{CORE_TAGS.get(diagnostic.severity, diagnostic.severity.upper())}]"
     head = tag if core_form else f"{diagnostic.severity}[{diagnostic.code}]"
     if (origin := diagnostic.origin) and not origin.line and origin.path in diagnostic.message:

@@ -1,18 +1,14 @@
 """Values as YAML text that is easy to read."""
 
-from __future__ import annotations
-
 from functools import cache
 from textwrap import indent as indented
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import yaml
 
 from pyplay.report.dump import dump_utf8, is_heavier, make_serializable
 from pyplay.report.shown import printable
-
-if TYPE_CHECKING:
-    from pyplay.report.display_options import ResultFormat
+lazy from pyplay.report.display_options import ResultFormat
 
 _EXACT_INDENT = 2
 _MAX_WEIGHT = 500_000

@@ -13,25 +13,20 @@ import binascii
 import os
 import re
 import zlib
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.vault import VaultSecrets
-from pyplay.base.user_key import DecryptionError, find_key
+from pyplay.base.user_key import DecryptionError, Key, find_key
 from pyplay.history.journal import progress_rows
 from pyplay.resume import codec, old_checkpoints
-from pyplay.resume.model import FORMAT, KEY_PURPOSE, RUN_AGAIN
+from pyplay.resume.configuration import Configuration
+from pyplay.resume.model import FORMAT, KEY_PURPOSE, RUN_AGAIN, Checkpoint
 from pyplay.resume.recovery import recover
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from pathlib import Path
-
-    from pyplay.base.user_key import Key
-    from pyplay.resume.configuration import Configuration
-    from pyplay.resume.model import Checkpoint
 
 _HEADER = re.compile(rb"pyplay checkpoint (\d{1,9})\n")
 _LAST_PICKLED_FORMAT = 2

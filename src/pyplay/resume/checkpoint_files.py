@@ -7,20 +7,18 @@ see that it is obsolete.
 
 # ruff: noqa: PTH108, PTH109, PTH116, PTH208  # pathlib is slow to import
 
-from __future__ import annotations
-
 import os
 import re
 import time
 from contextlib import suppress
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
 from pyplay.history.pending_work import name_digest
-
-if TYPE_CHECKING:
-    from pyplay.run.project import Project
+lazy from pyplay.base.user_key import find_key
+lazy from pyplay.history.journal import is_open
+lazy from pyplay.run.project import Project
 
 KEPT_DAYS = 7
 _NAME = r"[0-9a-f-]+(\.[0-9a-f]{16}){2}"
@@ -40,9 +38,6 @@ def names() -> list[str]:
 
 
 def _is_running(name: str) -> bool:
-    from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
-
-    from pyplay.history.journal import is_open  # noqa: PLC0415
 
     return is_open(Path(directory(), name))
 
@@ -86,8 +81,6 @@ def tidy(succeeded: Project | None = None) -> None:
 
 def _keyed_digest(text: str) -> str:
     """Return a digest from which a secret in `text` cannot be guessed. Without a key, there are no checkpoints."""
-    from pyplay.base.user_key import find_key  # noqa: PLC0415  # only if there are checkpoints
-
     try:
         key = find_key(os.environ)
     except AuthorError:

@@ -6,8 +6,6 @@ What JSON has stays as it is, so a plain string is data and is never rendered. A
 Tags and field names are stored data. A class may move or be renamed, and a record may gain a field with a default.
 """
 
-from __future__ import annotations
-
 import binascii
 import datetime as dt
 import json

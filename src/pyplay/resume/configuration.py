@@ -9,16 +9,14 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Container, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.settings import SETTINGS, Settings, load_settings
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.remote.module_utils.secret_names import may_be_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Mapping
 
 _PREFIXES = ("ANSIBLE_", "PYPLAY_")
 _PASSWORD_IN_URL = re.compile(r"(://[^/@:]*):[^/]*(?=@)|\b\w*password=[^&\s]*")

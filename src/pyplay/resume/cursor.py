@@ -11,19 +11,15 @@ keeps the steps of the items that are still there, and drops the others.
 from __future__ import annotations
 
 from collections import deque
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Sequence
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.language.playbook.addresses import Address
 from pyplay.resume.fingerprints import item_digest
 from pyplay.tasks.contract.loop_progress import LoopProgress, match
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.resume.model import Doubt, Step, StepKey, Stop
-    from pyplay.tasks.contract.messages import IncludeCall, TaskResult
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.resume.model import Doubt, Step, StepKey, Stop
+lazy from pyplay.tasks.contract.messages import IncludeCall, TaskResult
 
 
 @dataclass(frozen=True, slots=True)

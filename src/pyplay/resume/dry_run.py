@@ -8,11 +8,10 @@ playbooks first go through the scheduler once with every unfinished task skipped
 - Where each host would go on, which `resume --check` shows.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -20,33 +19,24 @@ from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.shortening import shorten
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import Variables, is_map
+from pyplay.history.pending_work import PendingWork
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Play, Task
 from pyplay.report.shown import MAX_NAMED_HOSTS, some_of
-from pyplay.resume.fingerprints import DEFINITION, FILE, LOOP, VARIABLE, differences, removed_items
+from pyplay.resume.cursor import Cursor, Revision
+from pyplay.resume.fingerprints import DEFINITION, FILE, LOOP, VARIABLE, Fingerprints, differences, removed_items
 from pyplay.resume.journal import names_set_by
-from pyplay.resume.model import RUN_AGAIN
-from pyplay.resume.replay import Replay
+from pyplay.resume.model import RUN_AGAIN, Checkpoint, Step, StepKey
+from pyplay.resume.replay import Choices, Replay
 from pyplay.resume.routes import delegates_of, routes_of
-from pyplay.tasks.contract.messages import TaskResult
+from pyplay.scheduler.context import RunContext
+from pyplay.scheduler.iterator import PlayIterator
+from pyplay.scheduler.render import Renderer
+from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.loops import has_loop
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.history.pending_work import PendingWork
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.resume.cursor import Cursor, Revision
-    from pyplay.resume.fingerprints import Fingerprints
-    from pyplay.resume.model import Checkpoint, Step, StepKey
-    from pyplay.resume.replay import Choices
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.render import Renderer
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.tasks.contract.messages import Round
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 _COMMANDS = ("command", "shell", "script", "raw", "expect")  # other modules look at the host before they act
 _DOUBTS = {

@@ -8,36 +8,29 @@ a template mentions counts, and every template in a file's name counts as a wild
 much. What a lookup reads from elsewhere than a named file is not found.
 """
 
-from __future__ import annotations
-
 import glob
 import hashlib
 import os
 import re
 import time
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from itertools import islice
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
+
+import jinja2
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Variables, is_list, is_map
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.language.playbook.mentions import Mentions, literal_parts, reference_in
-from pyplay.language.templating.scope import MISSING
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    import jinja2
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.scope import Scope
-    from pyplay.scheduler.context import RunContext
+from pyplay.language.templating.scope import MISSING, Scope
+lazy from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.scheduler.context import RunContext
 
 DEFINITION, NOTIFY, LOOP, VARIABLE, FILE = "definition", "notify", "loop", "variable ", "file "
 

@@ -7,40 +7,32 @@ Every regular run pays for this, and most never stop. So the journal computes no
 only if later tasks may read it, as after `register`.
 """
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any, cast
 
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.reads import is_credential
+from pyplay.history.pending_work import PendingWork
 from pyplay.language.playbook.addresses import Address
-from pyplay.language.playbook.model import Repeat
+from pyplay.language.playbook.model import Attempt, Block, Play, Repeat, Task
 from pyplay.resume.sent_task import SentTask
 from pyplay.resume.unfinished import RunProgress
 from pyplay.run.pending_work.regular_runs import RegularRunTracker
-from pyplay.scheduler.state import Phase
+from pyplay.run.pending_work.store import LedgerBackend
+from pyplay.scheduler.batch import Batch
+from pyplay.scheduler.context import RunContext
+from pyplay.scheduler.iterator import PlayIterator
+from pyplay.scheduler.state import HostState, Phase
+from pyplay.tasks.contract.executor import StoppedTask
 from pyplay.tasks.contract.loop_progress import LoopProgress
-from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.history.pending_work import PendingWork
-    from pyplay.history.recorder import HistoryRecorder
-    from pyplay.language.playbook.model import Attempt, Block, Play, Task
-    from pyplay.resume.places import Stage
-    from pyplay.run.pending_work.store import LedgerBackend
-    from pyplay.run.project import Project
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.scheduler.state import HostState
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import ItemResult, LoopStart, Round
+from pyplay.tasks.contract.messages import ItemResult, LoopStart, Round, TaskResult
+lazy from pyplay.history.recorder import HistoryRecorder
+lazy from pyplay.resume.places import Stage, stage_of
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 
 class ProgressListener:
@@ -186,8 +178,6 @@ class ProgressJournal(RunProgress):
 
     def stage_began(self, units: Sequence[Task | Block], rescued: Collection[Task], hosts: Sequence[str]) -> None:
         """Remember the blocks of the stage, which the hosts' states do not show."""
-        from pyplay.resume.places import stage_of  # noqa: PLC0415  # only under the graph strategy
-
         self.stages.append((stage_of(units, rescued, self.project.loader.plays), [*map(str, hosts)]))
         self.log.note("stage", *self.stages[-1])
 

@@ -8,16 +8,13 @@ replay finds the position again, and for an unfinished host how it stopped (`Sto
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.tasks.contract.loop_progress import LoopProgress
-    from pyplay.tasks.contract.messages import ItemResult, TaskResult
+lazy from pyplay.tasks.contract.loop_progress import LoopProgress
+lazy from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 FORMAT = 6
 """Raise this whenever a stored record changes, including the results of `tasks.contract.messages`."""

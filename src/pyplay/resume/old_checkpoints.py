@@ -4,11 +4,10 @@ Unpickling can run code, and a pickle names classes by their module and has thei
 map what releases wrote to today's classes, so that a run which stopped before an upgrade can still be resumed.
 """
 
-from __future__ import annotations
-
 import io
 import pickle
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.vault import VaultSecrets
@@ -16,9 +15,6 @@ from pyplay.resume.configuration import Configuration
 from pyplay.resume.model import Checkpoint, Step, Stop
 from pyplay.tasks.contract.loop_progress import LoopProgress, digest
 from pyplay.tasks.contract.messages import ItemResult, TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 _PARENTS = {
     "tasks": "contract actions",

@@ -10,19 +10,15 @@ Of a task, this reads only `id`, `label` and `resolved_action`, so it works as w
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypedDict
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import TypedDict
 
 from pyplay.base.dataclass import dataclass
-from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.model import Block, Play, Task
 from pyplay.language.playbook.walk import tasks_of, walk
 from pyplay.resume.fingerprints import step_address
 from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.resume.sent_task import SentTask
+lazy from pyplay.resume.sent_task import SentTask
 
 
 class Stage(TypedDict):

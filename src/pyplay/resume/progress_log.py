@@ -7,38 +7,31 @@ Each line holds an encrypted list of events, and `recovery` has a method for eac
 digests of variables and files, is added only by a run that stops in good order (see `stops`).
 """
 
-from __future__ import annotations
-
 import binascii
 import os
 import zlib
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
-from pyplay.base.user_key import ensure_key
+from pyplay.base.user_key import Key, ensure_key
 from pyplay.history.journal import JournalFile
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.resume import checkpoint_files, codec
 from pyplay.resume.configuration import configuration_of
 from pyplay.resume.fingerprints import Fingerprints, environment_digests, include_items, step_address
-from pyplay.resume.journal import ProgressListener
+from pyplay.resume.journal import ProgressJournal, ProgressListener
 from pyplay.resume.model import FORMAT, KEY_PURPOSE, Checkpoint, Step
+from pyplay.resume.sent_task import SentTask
 from pyplay.tasks.contract.events import Reporter
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
+from pyplay.tasks.contract.loop_progress import LoopProgress
 from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.user_key import Key
-    from pyplay.language.playbook.model import Task
-    from pyplay.resume.journal import ProgressJournal
-    from pyplay.resume.sent_task import SentTask
-    from pyplay.tasks.contract.loop_progress import LoopProgress
 
 _MAX_PLAIN_BYTES = 64 * 1024  # a longer line is compressed
 

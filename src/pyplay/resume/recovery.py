@@ -6,24 +6,19 @@ says that a host had finished, so each one that had begun gets a stop. One that 
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, NamedTuple, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
+from pyplay.language.playbook.model import Task
 from pyplay.resume.fingerprints import DEFINITION
 from pyplay.resume.journal import names_set_by
-from pyplay.resume.model import Checkpoint, Step, Stop
-from pyplay.resume.places import Stages, divide
+from pyplay.resume.model import Checkpoint, Doubt, Step, Stop
+from pyplay.resume.places import Stage, Stages, divide
 from pyplay.resume.sent_task import SentTask
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.resume.model import Doubt
-    from pyplay.resume.places import Stage
-    from pyplay.tasks.contract.loop_progress import LoopProgress
-    from pyplay.tasks.contract.messages import ItemResult
+from pyplay.tasks.contract.loop_progress import LoopProgress
+from pyplay.tasks.contract.messages import ItemResult
 
 
 class _LoggedTask(NamedTuple):

@@ -13,48 +13,40 @@ real one, so it gets `_QuietReporter` and `_QuietStats` in place of its announce
 
 from __future__ import annotations
 
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import field
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.history.pending_work import PendingWork, handler_key, task_key
+from pyplay.language.inventory.model import Inventory
 from pyplay.language.inventory.patterns import names_within
-from pyplay.language.playbook.model import Task
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.syntax import is_template
-from pyplay.resume.cursor import Cursor
+from pyplay.resume.cursor import Cursor, Revision
 from pyplay.resume.fingerprints import Fingerprints, include_items, step_address
 from pyplay.resume.journal import ProgressJournal, may_report_change
-from pyplay.resume.model import Stop
+from pyplay.resume.model import Checkpoint, Step, StepKey, Stop
 from pyplay.scheduler.announcer import Announcer
+from pyplay.scheduler.batch import Batch
+from pyplay.scheduler.context import RunContext
+from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.outcome import skip
 from pyplay.scheduler.stats import HostCounts, Stats
-from pyplay.tasks.contract.messages import ItemResult, LoopStart, TaskResult
+from pyplay.tasks.contract.executor import Executor, StoppedTask
+from pyplay.tasks.contract.loop_progress import LoopProgress
+from pyplay.tasks.contract.messages import ItemResult, LoopStart, Round, TaskResult
 from pyplay.tasks.finished_items import FinishedItems, RepeatedWork, ResumedRound
 from pyplay.tasks.keywords import notifications_of
-from pyplay.tasks.loops import evaluate_loop, has_loop
+from pyplay.tasks.loops import Loop, evaluate_loop, has_loop
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play
-    from pyplay.resume.cursor import Revision
-    from pyplay.resume.model import Checkpoint, Step, StepKey
-    from pyplay.run.project import Project
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.tasks.contract.executor import Executor, StoppedTask
-    from pyplay.tasks.contract.loop_progress import LoopProgress
-    from pyplay.tasks.contract.messages import Round
-    from pyplay.tasks.loops import Loop
-
-    Reviser = Callable[[TaskResult, Sequence[str]], TaskResult]
+type Reviser = Callable[[TaskResult, Sequence[str]], TaskResult]
 
 _DONE = "The task was marked as finished with --done. Its result is unknown"
 

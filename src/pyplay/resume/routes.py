@@ -7,11 +7,10 @@ If web1 has got another address since the run stopped, it may be a new machine o
 a checkpoint has the routes, and `resume` asks if one has changed.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.templating.omit import OMIT
@@ -22,13 +21,9 @@ from pyplay.transport.connection.kinds import KINDS, LOGIN_KINDS
 from pyplay.transport.connection.login.config import SshConfigs
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.login.target import plan_login
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
-
-    from pyplay.language.playbook.model import Play
-    from pyplay.language.templating.templar import Templar
-    from pyplay.resume.journal import ProgressJournal
+lazy from pyplay.language.playbook.model import Play
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.resume.journal import ProgressJournal
 
 _VARIABLES = {
     "connection": ("ansible_connection",),

@@ -4,18 +4,13 @@ If the run stops, `places` decides from these entries where the host goes on. A 
 they have slots, and drop what a resumed run would not read.
 """
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.action_table import traits_of
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Task
-    from pyplay.resume.model import Doubt
-    from pyplay.tasks.contract.loop_progress import LoopProgress
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.resume.model import Doubt
+lazy from pyplay.tasks.contract.loop_progress import LoopProgress
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class SentTask:

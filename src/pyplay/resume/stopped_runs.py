@@ -4,8 +4,6 @@ A bare `pyplay resume` means the last run that did not finish. If that has no ch
 older one would run tasks that the user does not expect. So the history is consulted too, and the error says why.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -6,38 +6,31 @@ to be needed: the fingerprints of the tasks, the hosts' addresses and the enviro
 A resumed run may stop again. Its checkpoint then combines the steps that it has replayed with those that it has run.
 """
 
-from __future__ import annotations
-
 import shlex
 import sys
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
 from pyplay.history.pending_work import stored_form
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.report.shown import some_of
 from pyplay.resume import checkpoint_files
 from pyplay.resume.fingerprints import Fingerprints, environment_digests, include_items, step_address
-from pyplay.resume.journal import may_report_change, names_set_by
+from pyplay.resume.journal import ProgressJournal, may_report_change, names_set_by
 from pyplay.resume.model import Step, Stop
 from pyplay.resume.places import Stages, divide
 from pyplay.resume.progress_log import ProgressLog
 from pyplay.resume.recovery import Ending
 from pyplay.resume.replay import Replay
 from pyplay.resume.routes import delegates_of, routes_of
+from pyplay.resume.sent_task import SentTask
 from pyplay.resume.unfinished import unfinished_hosts
 from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.resume.journal import ProgressJournal
-    from pyplay.resume.sent_task import SentTask
-    from pyplay.run.console import Console
+lazy from pyplay.run.console import Console
 
 _MAX_LINES = 20
 

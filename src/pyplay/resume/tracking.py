@@ -4,25 +4,20 @@ This is where a run enters the package: `commands.regular_run` wraps the schedul
 a `finally`, so that Ctrl-C and errors in the playbook leave a checkpoint, as a failed task does.
 """
 
-from __future__ import annotations
-
+from collections.abc import Generator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.resume import checkpoint_files
 from pyplay.run.history_recording.command import is_root_in_users_home
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
-
-    from pyplay.resume.journal import ProgressJournal
-    from pyplay.resume.model import Checkpoint
-    from pyplay.run.console import Console
-    from pyplay.run.pending_work.store import LedgerBackend
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.resume.journal import ProgressJournal
+lazy from pyplay.resume.model import Checkpoint
+lazy from pyplay.resume.progress_log import ProgressLog
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.pending_work.store import LedgerBackend
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 
 @contextmanager
@@ -34,8 +29,6 @@ def tracked(
     context: RunContext,
 ) -> Generator[RunContext]:
     """Yield the context for a run that starts at the beginning."""
-    from pyplay.resume.journal import ProgressJournal  # noqa: PLC0415  # it imports the scheduler, which `runs` loads late
-
     journal = ProgressJournal(project, playbooks, context)
     with concluding(journal, console, ledger):
         yield replace(context, observer=journal)
@@ -48,8 +41,6 @@ def concluding(
     """Log the progress during the block. Then keep the log, or delete the checkpoints that a success makes obsolete."""
     journal.attach(console.history() if console.history else None, ledger)
     if not (journal.is_dry or journal.project.caller.core_form):
-        from pyplay.resume.progress_log import ProgressLog  # noqa: PLC0415  # it imports the scheduler
-
         journal.log = log = ProgressLog(journal, resumed, writes_ahead=not is_root_in_users_home())
         console.reporter.add(log)
         log.flush()

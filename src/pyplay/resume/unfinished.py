@@ -4,23 +4,18 @@ If web1 fails under `serial: 1`, the run ends, and web2 has neither failed nor r
 it all the same. So the hosts of the batches and plays that never began count, too.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.playbook.model import Play, Task
+from pyplay.scheduler.batch import Batch
+from pyplay.scheduler.context import Observer, RunContext
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.scheduler.render import Renderer
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer, RunContext
-    from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 
 class RunProgress(ForwardingObserver):

@@ -3,13 +3,13 @@
 The user never sees that play, so its errors are made to point into the text of `-a`.
 """
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Callable, Generator
 from contextlib import contextmanager, nullcontext
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
@@ -22,17 +22,11 @@ from pyplay.language.inventory.patterns import select
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.report.names import ReporterChoice, select_reporters
 from pyplay.report.reporters.tree import TreeReporter
-from pyplay.run.runs import run_playbooks
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.request import RunRequest
-    from pyplay.run.runs import Observing
-    from pyplay.tasks.run_mode import RunMode
+from pyplay.run.runs import Observing, run_playbooks
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.run.request import RunRequest
+lazy from pyplay.tasks.run_mode import RunMode
 
 REFUSED_MODULES = frozenset({"import_playbook"})
 

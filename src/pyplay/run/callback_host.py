@@ -7,9 +7,11 @@ log of variable changes.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import inputs
 from pyplay.language.variables.log import Delta, LogReader
 from pyplay.plugins.adapters import ara
@@ -17,28 +19,23 @@ from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.command_line import command_line
 from pyplay.plugins.callbacks.console import Console as PluginConsole
 from pyplay.plugins.callbacks.dispatch import Callback
+from pyplay.plugins.callbacks.edits import Tagging
 from pyplay.plugins.callbacks.modules import register_modules
 from pyplay.plugins.callbacks.planned import PlannedCallback
 from pyplay.plugins.callbacks.reporter import CallbackReporter
 from pyplay.plugins.callbacks.warnings import DisplayWarnings
 from pyplay.plugins.isolation.confinement import confined
 from pyplay.plugins.isolation.containment import contain_errors
+from pyplay.plugins.isolation.forking import Parent
+from pyplay.plugins.loading.class_plugins import PluginFile
 from pyplay.report.masking import mask_value
 from pyplay.tasks.contract.events import Fanout, Reporter, Warned
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.executor.shared_tasks import SharedTasks
-    from pyplay.executor.wire import Define
-    from pyplay.plugins.callbacks.edits import Tagging
-    from pyplay.plugins.callbacks.run_access import RunAccess
-    from pyplay.plugins.isolation.forking import Parent
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.variables import LazyVariables
+lazy from pyplay.executor.shared_tasks import SharedTasks
+lazy from pyplay.executor.wire import Define
+lazy from pyplay.plugins.callbacks.run_access import RunAccess
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.run.variables import LazyVariables
 
 
 class EventMessage(NamedTuple):

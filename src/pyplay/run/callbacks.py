@@ -5,40 +5,35 @@ side. It sends one event at a time to the forked processes, and waits until they
 the plugins' side.
 """
 
-from __future__ import annotations
-
 import atexit
 import sys
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial, partialmethod
 from itertools import islice
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Self
 
 from pyplay.base.diagnostics.errors import AuthorError, PluginExit
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import LEGACY_PREFIX
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.language.variables.codec import ValueCodec
+from pyplay.language.variables.log import Delta, LogWriter
+from pyplay.plugins.callbacks.edits import Tagging
 from pyplay.plugins.callbacks.reporter import CallbackReporter
 from pyplay.plugins.callbacks.run_access import RunAccess
 from pyplay.plugins.isolation.containment import as_warning
 from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
+from pyplay.plugins.loading.class_plugins import PluginFile
 from pyplay.report.names import LOOKALIKES, has_builtin_reporter, missing_callback_warning
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.run.callback_host import CallbackHost, EventMessage
 from pyplay.tasks.contract.events import EVENTS, Reporter
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.variables.log import Delta, LogWriter
-    from pyplay.plugins.callbacks.edits import Tagging
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.variables import LazyVariables
-    from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.run.variables import LazyVariables
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 _CONTINUES_WITHOUT = "the run continues without it"
 _PLANNED_EVENTS = ("run_started", "playbook_changed", "play_started", "task_started")

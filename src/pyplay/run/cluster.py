@@ -1,12 +1,11 @@
 """Open the executor of a run on a cluster, once it is clear that every host will have a worker."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from importlib.util import find_spec
 from itertools import product
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
 from pyplay.base.diagnostics.libraries import library_command
@@ -14,25 +13,22 @@ from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.inputs import view
 from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE, ZONE, zone_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.templating.syntax import has_template
+from pyplay.language.templating.templar import Templar
 from pyplay.report.shown import join_names
 from pyplay.run.checks.cluster import HandOvers
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.render import Renderer
 from pyplay.tasks.loops import evaluate_loop, has_loop
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.executor.cluster.nodes import Node
-    from pyplay.executor.cluster.server import Server
-    from pyplay.executor.inputs import WorkerInputs
-    from pyplay.executor.pool import WorkerPool
-    from pyplay.executor.shared_tasks import SharedTasks
-    from pyplay.executor.zygote import Zygote
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.run.project import Project
+lazy from pyplay.executor.cluster.nodes import Node, find_nodes
+lazy from pyplay.executor.cluster.pool import ClusterPool, relay_zygote
+lazy from pyplay.executor.cluster.server import Server
+lazy from pyplay.executor.inputs import WorkerInputs
+lazy from pyplay.executor.pool import WorkerPool
+lazy from pyplay.executor.shared_tasks import SharedTasks
+lazy from pyplay.executor.zygote import Zygote
+lazy from pyplay.run.project import Project
 
 _MAX_NAMED_HOSTS = 3
 
@@ -50,10 +46,6 @@ def open_cluster(
 ) -> tuple[WorkerPool, Zygote]:
     """Return the pool, and the zygote to start it with. `options` are those of any pool. Raises AuthorError."""
     require_libraries()
-    from pyplay.executor.cluster.nodes import find_nodes  # noqa: PLC0415  # these need the libraries
-    from pyplay.executor.cluster.pool import ClusterPool, relay_zygote  # noqa: PLC0415
-    from pyplay.executor.cluster.server import Server  # noqa: PLC0415
-
     server, plays = Server.of(project.settings.executor, project.settings.executor_timeout), list(inputs.plays.values())
     if problems := list(refusals(project, plays)):
         raise OptionsError(problems)

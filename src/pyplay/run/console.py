@@ -1,36 +1,42 @@
 """A command's terminal output: its reporters, the live view, prompts and the log file."""
 
-from __future__ import annotations
-
 import os
 import sys
+from collections.abc import Callable, Collection, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, TextIO
+from typing import Any, TextIO
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PyplayError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.repeated_warnings import RepeatedWarnings
 from pyplay.base.wrapping import terminal_columns, wrap
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Mapping, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.history.recorder import HistoryRecorder
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.report.assembly import ReporterFactory
-    from pyplay.report.growing import RememberingMask
-    from pyplay.report.live.screen import Screen
-    from pyplay.report.names import ReporterChoice
-    from pyplay.report.output import Output
-    from pyplay.run.event_diffs import EventDiffs
-    from pyplay.run.project import Project
-    from pyplay.run.run_log import RunLog
-    from pyplay.tasks.contract.events import Fanout, Reporter
-    from pyplay.tasks.contract.terminal import Terminal
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.diagnostic_text import render_text
+lazy from pyplay.history.recorder import HistoryRecorder
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.report.assembly import ReporterFactory, display_options_of
+lazy from pyplay.report.colour import PALETTE, paint, palette
+lazy from pyplay.report.growing import RememberingMask
+lazy from pyplay.report.live.run_view import REDRAW_SECONDS, RunView
+lazy from pyplay.report.live.screen import QuietTerminal, Screen, screen_of
+lazy from pyplay.report.masking import mask_event
+lazy from pyplay.report.names import (
+    LIVE_VIEW_REPORTERS,
+    MACHINE_READABLE,
+    ReporterChoice,
+    has_builtin_reporter,
+    select_reporters,
+)
+lazy from pyplay.report.output import Flusher, Output
+lazy from pyplay.report.warner import warning_text
+lazy from pyplay.run.event_diffs import EventDiffs
+lazy from pyplay.run.project import Project
+lazy from pyplay.run.run_log import RunLog
+lazy from pyplay.tasks.contract.events import Fanout, Reporter
+lazy from pyplay.tasks.contract.terminal import ControllerTerminal, Terminal
 
 _CI_VARIABLES = frozenset({
     "CI", "CONTINUOUS_INTEGRATION", "BUILD_ID", "BUILD_NUMBER", "GITHUB_ACTIONS", "GITLAB_CI", "JENKINS_URL",
@@ -85,8 +91,6 @@ class Console:
     @cached_property
     def choice(self) -> ReporterChoice:
         """The names of the command's reporters."""
-        from pyplay.report.names import select_reporters  # noqa: PLC0415  # listings have nothing to report
-
         settings = self._settings
         return (
             self._choose(settings)
@@ -97,9 +101,6 @@ class Console:
     @cached_property
     def reporter(self) -> Fanout:
         """The reporter that forwards each event to all of the command's reporters."""
-        from pyplay.report.assembly import ReporterFactory, display_options_of  # noqa: PLC0415  # listings have nothing to report
-        from pyplay.tasks.contract.events import Fanout  # noqa: PLC0415
-
         fanout = Fanout(prepare=self._mask_event)
         display_options = display_options_of(self._settings, self.output, check=self._options.check)
         factory = ReporterFactory(self.verbatim_output, display_options, self._settings, fanout.warn)
@@ -139,11 +140,7 @@ class Console:
     def _view(self) -> Reporter:
         """Return the reporter that acts when the scheduler waits. It flushes the output, and draws the live view."""
         if self.screen is None:
-            from pyplay.report.output import Flusher  # noqa: PLC0415  # listings have nothing to report
-
             return Flusher(_flush_stdout)
-        from pyplay.report.live.run_view import RunView  # noqa: PLC0415  # only on a terminal
-
         return RunView(self.screen, brief=not self._is_for_person, mask=self._secrets.mask_originals)
 
     def add_later(self, make: Callable[[], Reporter]) -> None:
@@ -183,8 +180,6 @@ class Console:
             value = self._event_diffs(self.project).shown(value)
         if not (self._secrets or (self._diffs and self._diffs.files.hidden_texts)):
             return value
-        from pyplay.report.masking import mask_event  # noqa: PLC0415  # few runs have secrets
-
         is_message = ended is not None and getattr(value, "action", "") in _MESSAGE_ACTIONS
         if is_message and self.shows_hidden_values and self._secrets.has_hidden:
             return mask_event(value, self._remembering_mask.for_messages)
@@ -192,16 +187,12 @@ class Console:
 
     def _event_diffs(self, project: Project) -> EventDiffs:
         if self._diffs is None:
-            from pyplay.run.event_diffs import EventDiffs  # noqa: PLC0415  # most runs show no diffs
-
             self._diffs = EventDiffs(project, self.remark)
             self._remembering_mask.hidden_texts = self._diffs.files.hidden_texts
         return self._diffs
 
     @cached_property
     def _remembering_mask(self) -> RememberingMask:
-        from pyplay.report.growing import RememberingMask  # noqa: PLC0415  # few runs have secrets
-
         return RememberingMask(self._secrets)
 
     @cached_property
@@ -212,8 +203,6 @@ class Console:
     @cached_property
     def verbatim_output(self) -> Output:
         """The streams for JSON and for reporters. Their text is also logged, and appears above the live view."""
-        from pyplay.report.output import Output  # noqa: PLC0415  # keeps start-up fast
-
         return Output(
             self._with_logging(self._write_buffered),
             self._with_logging(self._write_stderr),
@@ -249,8 +238,6 @@ class Console:
     @property
     def is_for_programs(self) -> bool:
         """Whether standard output is reserved for JSON or a plan, so that other text must go to standard error."""
-        from pyplay.report.names import MACHINE_READABLE  # noqa: PLC0415  # listings have nothing to report
-
         return self.choice.stdout in MACHINE_READABLE or self._options.planning
 
     @contextmanager
@@ -282,8 +269,6 @@ class Console:
     def _log_diagnostic(self, diagnostic: Diagnostic) -> None:
         """Write a diagnostic into the log."""
         if self._log is not None:
-            from pyplay.base.source.diagnostic_text import render_text  # noqa: PLC0415  # only needed for errors
-
             self._log.add(self._mask(render_text(diagnostic)))
 
     @cached_property
@@ -292,8 +277,6 @@ class Console:
         path = self._settings.log_path
         if not path:
             return None
-        from pyplay.run.run_log import RunLog  # noqa: PLC0415  # few runs have a log file
-
         try:
             return RunLog(
                 path,
@@ -305,9 +288,6 @@ class Console:
             return None
 
     def _warn_log_failed(self, message: str, error: OSError) -> None:
-        from pyplay.report.colour import paint  # noqa: PLC0415  # only needed for errors
-        from pyplay.report.warner import warning_text  # noqa: PLC0415
-
         message += f": {error.strerror}"
         warning = Diagnostic("log-path", message, severity=Severity.WARNING, help="check the setting log_path")
         text, colour = warning_text(warning, core_form=self._core_form), _palette(self._settings)["warn"]
@@ -341,9 +321,6 @@ class Console:
         """The place of the live view, if there is one. It needs a capable terminal that a person is watching."""
         if not is_watched(sys.stdout, self._settings.progress):
             return None
-        from pyplay.report.live.screen import screen_of  # noqa: PLC0415  # only on a terminal
-        from pyplay.report.names import LIVE_VIEW_REPORTERS, has_builtin_reporter  # noqa: PLC0415
-
         choice = self.choice
         has_view = choice.stdout in LIVE_VIEW_REPORTERS and all(map(has_builtin_reporter, choice.names[:1]))
         if has_view or self._options.planning or (self._is_for_person and choice.stdout != "oneline"):
@@ -376,19 +353,13 @@ class Console:
         """The seconds between redraws of the live view while nothing happens, or None if there is no view."""
         if self.screen is None:
             return None
-        from pyplay.report.live.run_view import REDRAW_SECONDS  # noqa: PLC0415  # only on a terminal
-
         return REDRAW_SECONDS
 
     @cached_property
     def terminal(self) -> Terminal:
         """The terminal for prompts, which removes the live view before it asks."""
-        from pyplay.tasks.contract.terminal import ControllerTerminal  # noqa: PLC0415  # listings ask nothing
-
         if self.screen is None:
             return ControllerTerminal(use_stderr=self.is_for_programs)
-        from pyplay.report.live.screen import QuietTerminal  # noqa: PLC0415  # only on a terminal
-
         return QuietTerminal(self.screen)
 
     def remark(self, text: str) -> None:
@@ -430,8 +401,6 @@ _COLOUR_SETTING_NAMES = {"diff-": "diff_remove", "diff+": "diff_add", "diff@": "
 
 def _palette(settings: Settings) -> Mapping[str, str]:
     """Return the colour palette, with any `color_*` settings applied."""
-    from pyplay.report.colour import PALETTE, palette  # noqa: PLC0415  # listings have nothing to report
-
     names = {kind: f"color_{_COLOUR_SETTING_NAMES.get(kind, kind)}" for kind in PALETTE}
     overrides = {kind: getattr(settings, name) for kind, name in names.items() if name in settings.origins}
     return palette(overrides) if overrides else PALETTE

@@ -3,23 +3,17 @@
 Only runs that use the graph strategy, `depends_on`, `--target` or similar features import this module.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.inventory.patterns import HostNames
+from pyplay.language.playbook.model import Play
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.graph_run.analyses import PlayAnalyses
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.language.playbook.model import Play
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import TemplarSource
-    from pyplay.scheduler.graph_run.targets import Targets
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.context import TemplarSource
+lazy from pyplay.scheduler.graph_run.targets import Targets
 
 
 def analyses_of(project: Project, plays: Sequence[Play], variables: TemplarSource | None = None) -> PlayAnalyses:
@@ -47,8 +41,6 @@ def targets_of(project: Project, hosts: Sequence[str] = ()) -> Targets:
 
     If `hosts` are given, only their variables decide what an include loads.
     """
-    from pyplay.scheduler.graph_run.targets import Targets  # noqa: PLC0415  # only with --target
-
     # Use a separate loader, because loading an include modifies the play that contains it.
     loader = project.new_loader()
     plays = [play for _, playbook_plays in project.load_plays(loader) for play in playbook_plays]

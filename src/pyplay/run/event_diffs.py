@@ -1,27 +1,23 @@
 """Take the old text of files with secrets out of a run's events, before any reporter or the history sees them."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from contextlib import closing
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, ResultView, is_list, is_map
 from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.model import CONTROLLER
 from pyplay.report.old_text import Writer
 from pyplay.report.secret_files import HOW_TO_REVEAL, path_in
 from pyplay.run.timeouts import without_hanging
 from pyplay.tasks.contract.events import HostEnd, ItemEnd
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import ModuleOptions, ResultView
-    from pyplay.run.project import Project
-    from pyplay.tasks.contract.messages import FileChange, ItemResult, TaskResult
+lazy from pyplay.ledger.location import ledger_key, ledger_location
+lazy from pyplay.ledger.store.sql import connect
+lazy from pyplay.run.project import Project
+lazy from pyplay.tasks.contract.messages import FileChange, ItemResult, TaskResult
 
 
 class EventDiffs:
@@ -82,8 +78,6 @@ class EventDiffs:
         project, files = self._project, self.files
         if files.covers_all or scopes <= files.scopes_read or not project.has_ledger():
             return
-        from pyplay.ledger.location import ledger_key, ledger_location  # noqa: PLC0415  # only beside a ledger
-        from pyplay.ledger.store.sql import connect  # noqa: PLC0415
 
         def read() -> None:
             settings, request = project.settings, project.request

@@ -1,8 +1,7 @@
 """Parse `-e` (`--extra-vars`), whose value is `key=value` pairs, JSON or YAML text, or `@FILE`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
@@ -14,12 +13,8 @@ from pyplay.base.source.reserved import reserved_variables
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.splitter import parse_kv
 from pyplay.base.source.text import SourceMap, Trusted
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.base.source.yaml import load_file, load_text
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.base.source.vault import VaultSecrets
 
 ORIGIN_NAME = "<extra vars>"
 _SYNTAX_HINT = "write -e 'name=value other=2', -e '{\"name\": 1}', or -e @file.yml"

@@ -1,30 +1,24 @@
 """The status of a project's hosts, for `pyplay status` and the Python API."""
 
-from __future__ import annotations
-
 import os
+import sqlite3
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.state import state_directory
 from pyplay.history.findings import EXPECTS, RETIRED, Finding
 from pyplay.history.identity import inventory_name
+from pyplay.history.row_states import Document
 from pyplay.history.selections import selections
 from pyplay.history.sharing import reading_shared
 from pyplay.history.status import StatusFilter, fleet_status, has_workspace, unknown_playbooks
 from pyplay.language.inventory.patterns import select_names
 from pyplay.report.shown import one_line
 from pyplay.run.history_recording.command import record_findings
-
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.history.row_states import Document
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
 
 
 def status_of(project: Project, wanted: StatusFilter, applies: Sequence[Document] = ()) -> Document:

@@ -1,19 +1,14 @@
 """What `pyplay inventory` shows: the inventory with all variables that do not come from a play."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.language.inventory.export import InventoryView
+from pyplay.language.inventory.layers import Layer
 from pyplay.language.inventory.patterns import names_within
 from pyplay.language.inventory.varfiles import VarsFiles
 from pyplay.language.variables.magic import HOST_MAGIC, MAGIC, may_be_injected
 from pyplay.language.variables.store import LOCAL_FACTS, UNEXPECTED_PREFIX
-
-if TYPE_CHECKING:
-    from pyplay.language.inventory.layers import Layer
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 _HIDDEN = {*MAGIC, *HOST_MAGIC, "ansible_facts"} - {
     "ansible_check_mode", "ansible_parent_role_names", "ansible_parent_role_paths", "ansible_play_name",

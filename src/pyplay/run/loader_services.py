@@ -4,23 +4,18 @@ The `playbook` package is in a lower layer than the code that finds them, and ma
 calls that code through the `LoaderServices` protocol.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import LEGACY_PREFIX
 from pyplay.language.playbook.action_table import SHORT_NAMES, traits_of
 from pyplay.language.playbook.builtin import is_builtin
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.executor.plugin_services import PluginServices
-    from pyplay.language.collections.finder import Collections
-    from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.executor.plugin_services import PluginServices
+lazy from pyplay.language.collections.finder import Collections
+lazy from pyplay.language.playbook.model import Play, Task
 
 
 class InstalledServices:

@@ -1,20 +1,14 @@
 """Open a project together with the console on which its command writes."""
 
-from __future__ import annotations
+from collections.abc import Callable
 
-from typing import TYPE_CHECKING
-
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.run.console import Console
 from pyplay.run.project import Project
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.report.names import ReporterChoice
-    from pyplay.run.request import Caller, RunRequest
+lazy from pyplay.report.names import ReporterChoice, select_reporters
+lazy from pyplay.run.request import Caller, RunRequest
 
 
 def open_project(
@@ -58,8 +52,6 @@ def open_project(
 
 def open_quietly(request: RunRequest, caller: Caller, *, earlier: Project | None = None) -> tuple[Project, Console]:
     """Like `open_project`, for a command that reports no tasks and loads no callback plugins."""
-    from pyplay.report.names import ReporterChoice  # noqa: PLC0415  # listings have nothing to report
-
     return open_project(request, caller, choose_reporters=lambda _: ReporterChoice("null"), earlier=earlier)
 
 
@@ -71,7 +63,6 @@ def open_for_planning(
     on_warning: Callable[[Diagnostic], None] | None = None,
 ) -> tuple[Project, Console]:
     """Like `open_project`, for a plan. It reports no tasks, but needs the variables that callback plugins set."""
-    from pyplay.report.names import ReporterChoice, select_reporters  # noqa: PLC0415  # listings have nothing to report
 
     def choose(settings: Settings) -> ReporterChoice:
         return ReporterChoice(

@@ -1,23 +1,20 @@
 """Read the login, become and vault passwords that options and settings request, from a prompt, a file or a program."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING
+lazy import subprocess
+lazy from getpass import getpass
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.decoding import BOM, decode, explain_failed_start, stray_bytes
 from pyplay.base.source.paths import is_file
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.base.source.vault_sources import load_vault_secrets
-
-if TYPE_CHECKING:
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.run.request import RunRequest
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.run.request import RunRequest
 
 _FILE_HINT = "the file must hold only the password, or be a program that prints only the password"
 
@@ -38,8 +35,6 @@ def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # no
     if not ask:
         return None
     if sys.stdin.isatty():
-        from getpass import getpass  # noqa: PLC0415  # few runs ask
-
         try:
             return getpass(prompt)  # on the terminal, where wrappers wait for it; they may pipe both outputs
         except EOFError, KeyboardInterrupt:
@@ -79,8 +74,6 @@ def _read(path: str) -> str:
 
 def _run_password_program(path: str) -> str:
     """Run the program at `path` and return its output."""
-    import subprocess  # noqa: PLC0415  # few passwords come from programs
-
     # Symlinks are not resolved, because the program may look at the name that it was called by.
     completed = subprocess.run([os.path.abspath(path)], stdout=subprocess.PIPE, text=True, check=False)  # noqa: PTH100
     if completed.returncode:

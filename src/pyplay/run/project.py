@@ -4,12 +4,12 @@ Files and the environment are read through `base.source.inputs`, so that a plan 
 replay them.
 """
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.config.options import RunOptions
 from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
@@ -20,43 +20,40 @@ from pyplay.base.source.ownership import is_world_writable, other_owner
 from pyplay.base.source.paths import directories_with_ledger, similar_file_hint
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.read_log import ReadLog
+from pyplay.base.source.shapes import Variables
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.base.state import timed_name
 from pyplay.executor.plugin_services import PluginServices
-from pyplay.language.collections.finder import split_name
+from pyplay.language.collections.finder import Collections, split_name
+from pyplay.language.inventory.context import SourceParser
 from pyplay.language.inventory.load import load_inventory
-from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.inventory.model import LOCALHOST_NAMES, Inventory
 from pyplay.language.inventory.patterns import select
+from pyplay.language.inventory.varfiles import VarsFiles
 from pyplay.language.playbook.loader import PlaybookLoader
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.templating.secrets import SecretTexts
+from pyplay.plugins.adapters.user_plugins import UserPlugins
 from pyplay.run.extra_vars import parse_extra_vars
 from pyplay.run.loader_services import InstalledServices
 from pyplay.run.passwords import vault_secrets
 from pyplay.run.run_options import run_options
 lazy from pyplay.base.source.clear_text import ClearText
+lazy from pyplay.history.identity import HostIdentities
+lazy from pyplay.language.inventory.layers import VarsSource
+lazy from pyplay.language.templating.environment import TemplateEnvironment
+lazy from pyplay.language.templating.scope import MapScope
 lazy from pyplay.language.templating.secrecy.named import NamedSecrets
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.source.shapes import Variables
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.history.identity import HostIdentities
-    from pyplay.language.collections.finder import Collections
-    from pyplay.language.inventory.context import SourceParser
-    from pyplay.language.inventory.layers import VarsSource
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.environment import TemplateEnvironment
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.variables.fact_cache import Cache
-    from pyplay.language.variables.manager import VariableManager
-    from pyplay.language.variables.store import Store
-    from pyplay.plugins.adapters.user_plugins import UserPlugins
-    from pyplay.plugins.adapters.vars_plugins import VarsPlugins
-    from pyplay.report.secret_files import SecretFiles
-    from pyplay.run.request import Caller, RunRequest
-    from pyplay.transport.shipping.search import ModuleSearch
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.variables.fact_cache import Cache, fact_cache
+lazy from pyplay.language.variables.magic import may_be_injected
+lazy from pyplay.language.variables.manager import VariableManager
+lazy from pyplay.language.variables.store import Store, load_cached
+lazy from pyplay.plugins.adapters.inventory_plugins import InventoryPlugins
+lazy from pyplay.plugins.adapters.vars_plugins import VarsPlugins
+lazy from pyplay.report.secret_files import SecretFiles
+lazy from pyplay.run.request import Caller, RunRequest
+lazy from pyplay.transport.shipping.search import ModuleSearch
 
 _DISPLAY_SKIPPED_VARIABLE = "ansible_display_skipped_hosts"
 """The only output setting that can be set by a variable, and only with `-e`.
@@ -138,8 +135,6 @@ class Project:
     @cached_property
     def secret_files(self) -> SecretFiles:
         """The files whose old text no diff may show."""
-        from pyplay.report.secret_files import SecretFiles  # noqa: PLC0415  # most runs show no diffs
-
         return SecretFiles(self.secrets, self.clear_text, self.vault, reveals=self.settings.diff_reveal)
 
     @cached_property
@@ -210,9 +205,6 @@ class Project:
     @cached_property
     def identities(self) -> HostIdentities:
         """What tells the inventory's hosts from their namesakes in others."""
-        from pyplay.history.identity import HostIdentities  # noqa: PLC0415  # listings need neither
-        from pyplay.language.inventory.varfiles import VarsFiles  # noqa: PLC0415
-
         directory = next(iter(self.directories), self.directory)
         files = VarsFiles(directory, vault=self.vault, extensions=self.settings.yaml_valid_extensions)
         return HostIdentities(
@@ -268,8 +260,6 @@ class Project:
 
     def inventory_plugin(self, name: str) -> SourceParser | None:
         """Return the parser of the inventory plugin `name`, or None if there is none. Raises AuthorError."""
-        from pyplay.plugins.adapters.inventory_plugins import InventoryPlugins  # noqa: PLC0415  # most inventories are files
-
         return InventoryPlugins(self.plugins, self._templar({}), self._early_vars_sources).find(name)
 
     def _early_vars_sources(self, inventory: Inventory) -> Sequence[VarsSource]:
@@ -349,9 +339,6 @@ class Project:
 
         Unless `running`, it leaves out the store and the vars plugins, and reads the inventory only on demand.
         """
-        from pyplay.language.variables.manager import VariableManager  # noqa: PLC0415  # most listings need no template engine
-        from pyplay.language.variables.store import Store  # noqa: PLC0415
-
         return VariableManager(
             self.inventory if running else lambda: self._parsed_inventory,
             plays,
@@ -368,21 +355,14 @@ class Project:
     @cached_property
     def store(self) -> Store:
         """The controller's variable store, backed by the fact cache."""
-        from pyplay.language.variables.store import Store  # noqa: PLC0415  # listings have no facts
-
         return Store(self.inventory, cache=self.open_fact_cache(), merging=self.settings.hash_behaviour == "merge")
 
     @cached_property
     def _fact_cache(self) -> Cache | None:
-        from pyplay.language.variables.fact_cache import fact_cache  # noqa: PLC0415  # listings have no facts
-
         return fact_cache(self.settings, self.warn, self.plugins.cache)
 
     def cached_facts(self, host: str) -> Variables:
         """Return the facts of `host` that are in the fact cache, for inventory plugins."""
-        from pyplay.language.variables.magic import may_be_injected  # noqa: PLC0415  # listings have no facts
-        from pyplay.language.variables.store import load_cached  # noqa: PLC0415
-
         facts = {} if self._fact_cache is None else load_cached(self._fact_cache, host)
         return {name: value for name, value in facts.items() if may_be_injected(name)}
 
@@ -500,9 +480,6 @@ class Project:
         return self._templar(variables).resolve(value)
 
     def _templar(self, variables: Variables) -> Templar:
-        from pyplay.language.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
-        from pyplay.language.templating.templar import Templar  # noqa: PLC0415
-
         return Templar(self.environment, MapScope(variables))
 
 

@@ -1,23 +1,17 @@
 """The tasks that a play may run, with its handlers and all that it includes, found without a host."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Iterator
 from glob import escape, glob
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Trusted
 from pyplay.language.playbook.compile import compile_handlers, compile_play, role_handlers
 from pyplay.language.playbook.include_walk import IncludeWalk
+from pyplay.language.playbook.model import Block, Play, Role, Task
 from pyplay.language.playbook.walk import Position
 from pyplay.language.templating.syntax import has_template
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.language.playbook.model import Block, Play, Role, Task
 
 _TEMPLATE = re.compile(r"\{\{.*?\}\}", re.DOTALL)
 _LITERAL = re.compile(r"[^/*]*\w[^/*]*")

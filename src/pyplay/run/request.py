@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.executor.spare import SpareWorkers
-    from pyplay.executor.zygote import Zygote
-    from pyplay.tasks.contract.events import Reporter
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.executor.spare import SpareWorkers
+lazy from pyplay.executor.zygote import Zygote
+lazy from pyplay.tasks.contract.events import Reporter
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

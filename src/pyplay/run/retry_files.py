@@ -3,21 +3,15 @@
 Source: the settings retry_files_enabled and retry_files_save_path; name and form observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import shell_word
 from pyplay.language.inventory.patterns import split_pattern
 from pyplay.language.inventory.ranges import split_port
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.config.settings import Settings
+lazy from pyplay.base.config.settings import Settings
 
 
 class RetryFiles:

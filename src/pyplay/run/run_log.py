@@ -5,17 +5,12 @@ prefix.
 Source: observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Callable
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from pyplay.base.user import user_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 LEVELS = (

@@ -1,21 +1,16 @@
 """Build the options of a run from the request and the settings."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from pyplay.base.config.options import RunOptions
 from pyplay.base.source import inputs
 from pyplay.run.passwords import read_password
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.run.request import RunRequest
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.run.request import RunRequest
 
 
 def run_options(

@@ -8,9 +8,12 @@ while the controller is still parsing.
 from __future__ import annotations
 
 import gc
-from contextlib import closing, nullcontext
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager, closing, nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
+lazy import secrets
+lazy import string
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -18,30 +21,41 @@ from pyplay.executor.inputs import WorkerInputs
 from pyplay.executor.pool import WorkerPool
 from pyplay.executor.send_inputs import MAX_BYTES_FOR_SPARE_WORKERS, file_with, pickle_inputs, send_inputs
 from pyplay.executor.shared_tasks import SharedTasks
-from pyplay.executor.zygote import relax_garbage_collection
+from pyplay.executor.zygote import Zygote, relax_garbage_collection
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.variables.codec import ValueCodec
 from pyplay.language.variables.log import LogWriter
 from pyplay.run.variables import LazyVariables, preload_vars_plugins
 from pyplay.tasks.contract.interrupts import deferrable_ctrl_c
+lazy from pyplay.language.templating.filters.passwords import password_hash
+lazy from pyplay.language.templating.watch import RenderWatch
+lazy from pyplay.language.variables.fact_cache import BoundedCache
+lazy from pyplay.plugins.network.modules import is_for_devices
+lazy from pyplay.report.names import LOOKALIKES, has_builtin_reporter
+lazy from pyplay.run.callbacks import CallbackProcesses, add_callbacks
+lazy from pyplay.run.checks.static import check_plays
+lazy from pyplay.run.checks.tags import unused_tags
+lazy from pyplay.run.cluster import open_cluster
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.dependencies import targets_of
+lazy from pyplay.run.project import Project
+lazy from pyplay.run.retry_files import RetryFiles
+lazy from pyplay.run.signals import unwinding_on_signals
+lazy from pyplay.scheduler.announcer import Announcer
+lazy from pyplay.scheduler.changes import InventoryChanges
+lazy from pyplay.scheduler.context import Observer, RunContext
+lazy from pyplay.scheduler.hidden_values import HiddenValues
+lazy from pyplay.scheduler.interactive.stepper import Stepper
+lazy from pyplay.scheduler.record import Recorder
+lazy from pyplay.scheduler.run import LoadedPlaybook, PlaybookRun
+lazy from pyplay.tasks.actions.tables import OptionTables
+lazy from pyplay.tasks.run_mode import RunMode
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from contextlib import AbstractContextManager
-
-    from pyplay.executor.zygote import Zygote
-    from pyplay.language.playbook.model import Task
-    from pyplay.run.callbacks import CallbackProcesses
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import Observer, RunContext
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.tasks.run_mode import RunMode
-
-    Observing = Callable[[Observer], AbstractContextManager[Observer]]
-    Tracking = Callable[[RunContext], AbstractContextManager[RunContext]]
+type Observing = Callable[[Observer], AbstractContextManager[Observer]]
+type Tracking = Callable[[RunContext], AbstractContextManager[RunContext]]
 
 
 class Workers(NamedTuple):
@@ -149,8 +163,6 @@ def start_workers(
         else:
             start = partial(pool.start, send_inputs(inputs, log.fd, early_zygote))
     else:
-        from pyplay.run.cluster import open_cluster  # noqa: PLC0415  # only on a cluster
-
         pool, zygote = open_cluster(project, inputs, shared_tasks, log.fd, terminal=terminal)
         start = partial(pool.start, zygote)
     if spare is not None:
@@ -172,8 +184,6 @@ def _is_delegated_to_device(project: Project, task: Task) -> bool:
     is_delegated = task.delegate_to and task.delegate_to not in LOCALHOST_NAMES
     if not is_delegated or not traits_of(task.resolved_action).is_third_party:
         return False
-    from pyplay.plugins.network.modules import is_for_devices  # noqa: PLC0415  # few runs come this far
-
     try:
         file = project.search.find(task.action, roles=task.role_paths, collections=task.collections)
         return is_for_devices(file, project.search.collections)
@@ -206,20 +216,6 @@ def run_plays(
     The scheduler is imported only here, so that this import runs in parallel with the zygote's import of the workers'
     code.
     """
-    from pyplay.language.templating.watch import RenderWatch  # noqa: PLC0415
-    from pyplay.language.variables.fact_cache import BoundedCache  # noqa: PLC0415
-    from pyplay.run.checks.static import check_plays  # noqa: PLC0415
-    from pyplay.run.retry_files import RetryFiles  # noqa: PLC0415
-    from pyplay.run.signals import unwinding_on_signals  # noqa: PLC0415
-    from pyplay.scheduler.announcer import Announcer  # noqa: PLC0415
-    from pyplay.scheduler.changes import InventoryChanges  # noqa: PLC0415
-    from pyplay.scheduler.context import Observer, RunContext  # noqa: PLC0415
-    from pyplay.scheduler.hidden_values import HiddenValues  # noqa: PLC0415
-    from pyplay.scheduler.interactive.stepper import Stepper  # noqa: PLC0415
-    from pyplay.scheduler.record import Recorder  # noqa: PLC0415
-    from pyplay.scheduler.run import PlaybookRun  # noqa: PLC0415
-    from pyplay.tasks.actions.tables import OptionTables  # noqa: PLC0415  # see the docstring
-
     plays = [play for _, playbook_plays in playbooks for play in playbook_plays]
     variables, (pool, log) = LazyVariables(project, plays), workers
     if any(is_template(task.name) for task in project.loader.tasks.values()):
@@ -227,8 +223,6 @@ def run_plays(
     callbacks = _add_callbacks(project, console, playbooks, variables, log)
     check_plays(project, plays, variables, run=True)
     if (project.request.tags or project.request.skip_tags) and callbacks is None:  # a callback plugin may add tags
-        from pyplay.run.checks.tags import unused_tags  # noqa: PLC0415  # most runs have no tags
-
         for warning in unused_tags(project.loader.tasks.values(), project.request.tags, project.request.skip_tags):
             project.warn(warning)
     loader, terminal = project.loader, console.terminal
@@ -280,8 +274,6 @@ def run_plays(
 def _target_filter(project: Project) -> Callable[[Task], bool] | None:
     if not project.options.targets:
         return None
-    from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # only with --target
-
     return targets_of(project).selector(project.options.targets, project.warn)
 
 
@@ -293,8 +285,6 @@ def _add_callbacks(
     log: LogWriter,
 ) -> CallbackProcesses | None:
     """Start the run's callback plugins, and return them if there are any."""
-    from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415  # keeps start-up fast
-
     names = console.choice.names
     if not names or (
         all(map(has_builtin_reporter, names))
@@ -302,18 +292,11 @@ def _add_callbacks(
         and not project.automatic_folders("callback")
     ):
         return None
-    from pyplay.run.callbacks import add_callbacks  # noqa: PLC0415  # only if there are plugins
-
     return add_callbacks(project, console, playbooks, variables, log)
 
 
 def hash_answer(answer: str, prompt: Mapping[str, Any]) -> str:
     """Hash an answer according to the `encrypt`, `salt` and `salt_size` of its vars_prompt."""
-    import secrets  # noqa: PLC0415  # rarely needed, and slow to import
-    import string  # noqa: PLC0415
-
-    from pyplay.language.templating.filters.passwords import password_hash  # noqa: PLC0415
-
     alphabet = string.ascii_letters + string.digits
     salt = prompt.get("salt") or "".join(secrets.choice(alphabet) for _ in range(int(prompt.get("salt_size") or 8)))
     return password_hash(answer, str(prompt["encrypt"]).removesuffix("_crypt"), str(salt))

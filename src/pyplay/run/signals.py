@@ -1,19 +1,14 @@
 """Handle the signals that stop a run. After SIGTERM or SIGHUP, report the work done, then exit by the same signal."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys
 import time
+from collections.abc import Callable, Generator
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING
+from types import FrameType
 
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from types import FrameType
 
 TERMINATING_SIGNALS = (signal.SIGTERM, signal.SIGHUP)
 """The signals sent by a supervisor or a closing terminal."""

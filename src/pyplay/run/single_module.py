@@ -1,17 +1,16 @@
 """`pyplay module`: find a module as tasks do, and run it locally or pack it."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os
 import shlex
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
-from pyplay.base.config.settings import load_settings
+from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.source.decoding import decode_utf8
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.base.source.splitter import parse_kv
 from pyplay.base.source.text import Trusted
 from pyplay.language.collections.finder import Collections
@@ -19,16 +18,11 @@ from pyplay.language.playbook.builtin import RAW_OPTIONS, takes_command_line
 from pyplay.tasks.actions.registry import find_action
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.open import Connector
-from pyplay.transport.shipping.build import ModuleBuilder
+from pyplay.transport.shipping.build import BuiltModule, ModuleBuilder
 from pyplay.transport.shipping.client import RunnerClient
 from pyplay.transport.shipping.result import parse_result
 from pyplay.transport.shipping.search import ModuleSearch
-
-if TYPE_CHECKING:
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.run.request import RunRequest
-    from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.run.request import RunRequest
 
 _SHEBANG = b"#!/usr/bin/env python3\n"
 _LOCALHOST = "localhost"

@@ -1,22 +1,17 @@
 """Name playbooks as the status and the files of pending handlers do, also where only the ledger's stack is known."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.project_roots import project_name
 from pyplay.history.origin import playbook_identity
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.history.rows import Playbook
-    from pyplay.ledger.moves import Move
-    from pyplay.run.project import Project
+lazy from pyplay.history.rows import Playbook
+lazy from pyplay.ledger.location import root_of
+lazy from pyplay.ledger.moves import Move, moves_of
+lazy from pyplay.run.project import Project
 
 
 def playbook_name(project: Project, path: str) -> Playbook:
@@ -34,8 +29,6 @@ def playbooks_of_stack(project: Project, stack: str, owners: Sequence[str] = ())
 
     `owners` are the projects that have applied it. A command that reads the whole ledger may run outside them.
     """
-    from pyplay.ledger.location import root_of  # noqa: PLC0415  # only beside a ledger
-
     root = root_of(project.settings, project.request)
     is_ours = not owners or project_name(root) in owners
     if stack == project.settings.stack:  # all playbooks of the project share it
@@ -61,8 +54,6 @@ def declared_moves(project: Project) -> Iterator[Move]:
     """Yield the `moved` entries of the loaded plays. Only a plan reports those that are invalid."""
     for play in project.loader.plays.values():
         if raw := play.moved or play.vars.get("pyplay_moved"):
-            from pyplay.ledger.moves import moves_of  # noqa: PLC0415  # few playbooks have moves
-
             with suppress(AuthorError):
                 yield from moves_of(raw, play.origin)
 

@@ -1,11 +1,10 @@
 """What a command tells the status besides its hosts' results: errors, host patterns, renames and drift."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.history.findings import (
@@ -23,17 +22,12 @@ from pyplay.history.findings import (
 )
 from pyplay.history.identity import source_identity
 from pyplay.history.origin import digest, playbook_identity
-from pyplay.history.rows import MOVE_SEPARATOR
+from pyplay.history.rows import MOVE_SEPARATOR, Playbook
 from pyplay.language.inventory.patterns import names_within
 from pyplay.report.shown import one_line
 from pyplay.run.stack_names import playbooks_of_stack, renamed_playbooks
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.history.rows import Playbook
-    from pyplay.ledger.moves import Move
-    from pyplay.run.project import Project
+lazy from pyplay.ledger.moves import Move
+lazy from pyplay.run.project import Project
 
 
 def of_unread_sources(

@@ -1,19 +1,13 @@
 """Let a regular run use a database that it can do without, so that one that hangs costs the run less than 2 s."""
 
-from __future__ import annotations
-
 import importlib
 import threading
 import time
+from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 _SECONDS = 1.8
 

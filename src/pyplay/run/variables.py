@@ -1,17 +1,13 @@
 """The controller's variables, shared by listings and runs."""
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.variables.manager import VariableManager
-    from pyplay.run.project import Project
+lazy from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.variables.manager import VariableManager
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.render import Renderer
 
 
 class LazyVariables:
@@ -53,8 +49,6 @@ def preload_vars_plugins(project: Project, plays: Sequence[Play]) -> None:
 
     Raises AuthorError.
     """
-    from pyplay.scheduler.render import Renderer  # noqa: PLC0415  # only if there are plugins
-
     variables = project.new_variables(plays)
     for play in plays:  # for the other hosts, the plugins run once they are known
         for host in Renderer(variables, play).known_hosts(project.inventory, project.options.limit):

@@ -5,33 +5,26 @@ to read its resources once more (`state.recording.controller.refresh`). If the a
 connections are the only way left to undo that.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import ResultView
 from pyplay.language.playbook.keywords import DESTINATION
-from pyplay.run.runs import run_plays
+from pyplay.language.playbook.model import Play, Task
+from pyplay.run.runs import Tracking, Workers, run_plays
 from pyplay.scheduler.dispatcher import run_quietly
 from pyplay.scheduler.gather import inherited_fields
 from pyplay.scheduler.render import Renderer
-from pyplay.tasks.contract.messages import HeldRound
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.runs import Tracking, Workers
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.tasks.contract.executor import Executor, StoppedTask
-    from pyplay.tasks.contract.messages import Round
-    from pyplay.tasks.run_mode import RunMode
+from pyplay.tasks.contract.executor import Executor, StoppedTask
+from pyplay.tasks.contract.messages import HeldRound, Round
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.tasks.run_mode import RunMode
 
 
 class _LastingPool:

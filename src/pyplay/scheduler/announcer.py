@@ -4,15 +4,14 @@ The scheduler calls `Announcer` as `context.reporter`. Values that `no_log` hide
 receives them.
 """
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterable, Mapping, Sequence
 from time import time
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import ResultView, is_map
 from pyplay.tasks.contract.events import (
     CommandOutput,
     Event,
@@ -40,15 +39,10 @@ from pyplay.tasks.contract.events import (
     Unmasked,
     Warned,
 )
-from pyplay.tasks.contract.messages import Activity
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import ItemResult, JobReport, OutputLines, TaskResult
+from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, OutputLines, TaskResult
+lazy from pyplay.base.diagnostics.bugs import describe_crash
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.tasks.contract.executor import StoppedTask
 
 _BUGS = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 """What a reporter may raise for a value that it did not expect. Hosts choose values, and must not end the run."""
@@ -151,8 +145,6 @@ class Announcer:
 
     def _report_bug(self, error: Exception) -> None:
         """Warn that a result could not be shown. Only the first such bug is reported, since each saves a file."""
-        from pyplay.base.diagnostics.bugs import describe_crash  # noqa: PLC0415  # only needed after a bug
-
         if not self._has_met_bug:
             self._has_met_bug = True
             message, advice = describe_crash(error)

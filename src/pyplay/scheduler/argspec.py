@@ -5,26 +5,21 @@ mapping `argument_specs`, keyed by the value of the keyword, or by the play's na
 Source: the Ansible documentation, "Playbook argument validation"; observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating.omit import OMIT
 from pyplay.scheduler.gather import inherited_fields
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.loader import PlaybookLoader
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.scheduler.render import Renderer
+lazy from pyplay.language.playbook.loader import PlaybookLoader
+lazy from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.scheduler.render import Renderer
 
 _SUFFIXES = (".meta.yml", ".meta.yaml", ".meta.json", ".meta")
 

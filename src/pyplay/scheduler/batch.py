@@ -4,12 +4,11 @@
 end or restore hosts, so that the iterator and the run's `FailedHosts` always agree.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.source.text import Trusted, may_be_evaluated
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Block, Play, Role, Task, TaskKind
 from pyplay.language.playbook.tags import matches
 from pyplay.language.playbook.walk import WithEndsOfRoles, tasks_of
 from pyplay.scheduler.failed_hosts import without
@@ -18,16 +17,10 @@ from pyplay.scheduler.inventory_files import read_new_files
 from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.render import Renderer
 from pyplay.scheduler.rollout import Rollout
-from pyplay.scheduler.state import Phase, without_rescues
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Block, Play, Role, Task
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.handlers import Handlers
-    from pyplay.scheduler.state import HostState
-    from pyplay.scheduler.vars_files import VarsFiles
+from pyplay.scheduler.state import HostState, Phase, without_rescues
+lazy from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.handlers import Handlers
+lazy from pyplay.scheduler.vars_files import VarsFiles
 
 
 class Batch:

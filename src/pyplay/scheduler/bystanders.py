@@ -1,16 +1,10 @@
 """Leave some hosts out of a run, although they stay members of their plays."""
 
-from __future__ import annotations
+from collections.abc import Collection, Sequence
 
-from typing import TYPE_CHECKING
-
+from pyplay.language.playbook.model import Play
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.language.playbook.model import Play
-    from pyplay.scheduler.context import Observer
 
 
 class WithoutHosts(ForwardingObserver):

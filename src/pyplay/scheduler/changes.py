@@ -12,19 +12,16 @@ Each log entry of the layer `inventory` holds one of these changes:
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.tasks.actions.base import REQUEST_KEY, group_request
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.scheduler.record import Recorder
-    from pyplay.tasks.contract.messages import ItemResult, TaskResult
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.scheduler.record import Recorder
+lazy from pyplay.tasks.contract.messages import ItemResult, TaskResult
 
 _KEYS = ("add_host", "add_group")  # the result keys that request a change
 MAX_GROUPS = 5000

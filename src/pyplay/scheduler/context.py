@@ -5,32 +5,29 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.playbook.model import Block, Play, Task
 from pyplay.scheduler.failed_hosts import FailedHosts
 from pyplay.scheduler.hidden_values import HiddenValues
 from pyplay.scheduler.stats import Stats
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.loader import PlaybookLoader
-    from pyplay.language.playbook.model import Block, Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.scheduler.announcer import Announcer
-    from pyplay.scheduler.changes import InventoryChanges
-    from pyplay.scheduler.interactive.stepper import Stepper
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.record import Recorder
-    from pyplay.tasks.contract.executor import Executor, StoppedTask
-    from pyplay.tasks.contract.messages import ItemResult, LoopStart, Round, TaskResult
-    from pyplay.tasks.contract.terminal import Terminal
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.playbook.loader import PlaybookLoader
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.scheduler.announcer import Announcer
+lazy from pyplay.scheduler.changes import InventoryChanges
+lazy from pyplay.scheduler.interactive.stepper import Stepper
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.scheduler.record import Recorder
+lazy from pyplay.tasks.contract.executor import Executor, StoppedTask
+lazy from pyplay.tasks.contract.messages import ItemResult, LoopStart, Round, TaskResult
+lazy from pyplay.tasks.contract.terminal import Terminal
 
 
 class TemplarSource(Protocol):

@@ -4,22 +4,16 @@ A host is *in flight* from the moment its task is sent to a worker until the tas
 message about a running task: the result of a loop item, the status of an async job, or the final result.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict, deque
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.tasks.contract.executor import Notice, Progress, WorkerLost
 from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.hidden_values import BlockSecrecy
+lazy from pyplay.base.source.shapes import ResultView
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.hidden_values import BlockSecrecy
 
 LOST = "worker_lost"
 """The key that marks a result of `run_quietly` for a host whose worker has died."""

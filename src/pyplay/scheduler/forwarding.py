@@ -4,14 +4,10 @@ The scheduler has one observer, but a run may need several: an apply counts its 
 writes the ledger. They form a chain, in which each overrides a few hooks and passes the others on.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from pyplay.scheduler.context import Observer
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 class ForwardingObserver(Observer):

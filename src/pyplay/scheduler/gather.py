@@ -1,18 +1,13 @@
 """The implicit task that gathers facts at the start of a play."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from pyplay.language.playbook.keywords import INHERITED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.loader import PlaybookLoader
-    from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.language.playbook.loader import PlaybookLoader
+lazy from pyplay.language.playbook.model import Play, Task
 
 NAME = "Gathering Facts"
 _OPTIONS = ("gather_subset", "gather_timeout", "fact_path")

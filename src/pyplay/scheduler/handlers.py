@@ -1,22 +1,15 @@
 """Find the handlers that a task's `notify` refers to, by handler name or `listen` topic."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source.text import origin_of
-from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.model import Block, Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.render import flattened
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Task
 
 
 class UnknownHandlerError(AuthorError):

@@ -8,27 +8,20 @@ What such a task hands on to others, an item or an error, is marked as secret. I
 the moment that a template reads it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ResultView, is_list, is_map
 from pyplay.base.source.text import Computed, Trusted
 from pyplay.base.source.vault import Secret, as_secret
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import Repeat
+from pyplay.language.playbook.model import Play, Repeat, Task
 from pyplay.language.templating.secrecy.hidden import FACTS, LOADED
 from pyplay.language.templating.secrets import Derived, SecretTexts
 from pyplay.language.variables.store import strip_fact_prefixes
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.scheduler.graph.variables import Reads, Templars
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.scheduler.graph.variables import PlayVariables, Reads, Templars, templates_in
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 _INTERPRETER = "discovered_interpreter_python"
 # These modules, and `setup`, describe the machine. `no_log` only shortens their output.
@@ -154,8 +147,6 @@ class BlockSecrecy:
 
     def _reads_of(self, task: Task, purpose: str, values: list[Any], conditions: Iterable[Any] = ()) -> Reads:
         # Few runs have both `no_log` and such a block.
-        from pyplay.scheduler.graph.variables import PlayVariables, Reads, templates_in  # noqa: PLC0415
-
         if (task, purpose) not in self._reads:
             reads = self._reads[task, purpose] = Reads()
             variables = PlayVariables(self._templars, self._play, self._hosts)

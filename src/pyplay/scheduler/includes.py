@@ -7,19 +7,22 @@ distinct call is loaded here once, and its tasks are queued for the hosts that m
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable, Hashable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import Variables
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.addresses import loop_key
 from pyplay.language.playbook.builtin import ROLE_LOAD_OPTIONS
 from pyplay.language.playbook.compile import role_handlers
-from pyplay.language.playbook.model import Block, TaskKind
+from pyplay.language.playbook.model import Block, Role, Task, TaskKind
 from pyplay.language.playbook.unused_plugins import late_plugins, unused_plugins
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.atoms import Placeholder
@@ -27,16 +30,9 @@ from pyplay.scheduler.hidden_values import marked_as_secret
 from pyplay.scheduler.render import item_of
 from pyplay.scheduler.selection import select
 from pyplay.tasks.contract.events import CENSORED_ITEM
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Hashable, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic, Origin
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Role, Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.results import Results
-    from pyplay.tasks.contract.messages import IncludeCall
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.results import Results
+lazy from pyplay.tasks.contract.messages import IncludeCall
 
 _PER_HOST_ERRORS = frozenset(("missing-file", "missing-role", "missing-role-file", "two-loops"))
 """Include errors that fail only the requesting hosts, not the run. Source: observed with ansible-core."""

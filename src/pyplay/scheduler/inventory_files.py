@@ -1,17 +1,10 @@
 """Read the `group_vars` and `host_vars` of hosts that are about to run. See `language.inventory.varfiles`."""
 
-from __future__ import annotations
+from collections.abc import Sequence
 
-from typing import TYPE_CHECKING
-
-from pyplay.language.inventory.varfiles import VarsFiles
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.language.inventory.varfiles import Snapshot
-    from pyplay.language.playbook.model import Play
-    from pyplay.scheduler.context import RunContext
+from pyplay.language.inventory.varfiles import Snapshot, VarsFiles
+lazy from pyplay.language.playbook.model import Play
+lazy from pyplay.scheduler.context import RunContext
 
 
 def read_new_files(context: RunContext, play: Play, names: Sequence[str]) -> Snapshot:

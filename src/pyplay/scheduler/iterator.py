@@ -9,17 +9,12 @@ per distinct state, not one per host.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 
 from pyplay.base.dataclass import dataclass
+from pyplay.language.playbook.model import Block, Role, Task
 from pyplay.scheduler import state as states
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Block, Role, Task
-    from pyplay.scheduler.state import HostState
-
+from pyplay.scheduler.state import HostState
 
 # Size limits for the caches `_steps` and `_changes`.
 _MAX_CACHE_SIZE = 50_000  # applies to both caches; needed for strategies that never call `next_round`

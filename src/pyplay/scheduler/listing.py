@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Iterator
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.language.inventory.patterns import select as select_hosts
 from pyplay.language.playbook.compile import compile_play
+from pyplay.language.playbook.model import Play
 from pyplay.language.playbook.tags import matches
 from pyplay.language.playbook.walk import AsWritten
 from pyplay.scheduler.render import Renderer, flattened, host_pattern
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play
-    from pyplay.scheduler.context import TemplarSource
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.scheduler.context import TemplarSource
 
 
 @dataclass(frozen=True, slots=True)

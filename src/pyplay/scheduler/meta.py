@@ -3,27 +3,20 @@
 They never reach a worker. Their `when` conditions are evaluated in the controller, with the latest variables.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source import inputs
 from pyplay.base.source.read_log import logged
 from pyplay.base.source.text import origin_of
 from pyplay.scheduler.outcome import skip
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.results import Results
-
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.missed_hosts import check_condition
+lazy from pyplay.scheduler.results import Results
 
 BATCH_ACTIONS = ("refresh_inventory", "clear_facts", "clear_host_errors", "end_batch", "end_play")
 """Actions that run once for the whole batch. Their `when` is evaluated for the first host only."""
@@ -63,8 +56,6 @@ def run_meta(
             _act(name, batch, task, hosts)
             batch.context.reporter.meta_acted(name, (), task.id)
         elif len(hosts) > 1:
-            from pyplay.scheduler.missed_hosts import check_condition  # noqa: PLC0415  # rarely needed
-
             check_condition(batch, task, hosts)
     else:
         chosen = hosts if name in UNCONDITIONAL else _filter_by_when(batch, results, task, hosts, announce)

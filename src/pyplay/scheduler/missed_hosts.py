@@ -3,19 +3,14 @@
 These checks evaluate templates that the run itself does not. So they give up at anything that may have an effect.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.text import origin_of
+from pyplay.language.playbook.model import Task
 from pyplay.scheduler.render import without_effects
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.batch import Batch
 
 _MAX_HOST_READS, _MIN_HOSTS = 1024, 4
 

@@ -1,17 +1,11 @@
 """Results created by the controller, for example when a task cannot be dispatched or an include fails."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.outcome import unreachable
 from pyplay.tasks.contract.values import author_failure as error_result
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.contract.executor import WorkerLost
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.tasks.contract.executor import WorkerLost
 
 
 def failure(task: Task, host: str, message: str, *, name: str = "") -> TaskResult:

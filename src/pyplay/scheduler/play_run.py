@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from dataclasses import field
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from fnmatch import fnmatch
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, TemplateError
@@ -14,7 +16,7 @@ from pyplay.base.source.reads import is_credential
 from pyplay.base.source.text import origin_of
 from pyplay.language.inventory.patterns import select_names, split_pattern
 from pyplay.language.playbook.compile import compile_handlers, compile_play
-from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.model import Block, Play, Task
 from pyplay.language.playbook.vars_files import FileVars
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.syntax import is_template
@@ -25,16 +27,13 @@ from pyplay.scheduler.handlers import Handlers
 from pyplay.scheduler.render import Renderer, flattened, host_pattern
 from pyplay.scheduler.rollout import order_hosts, rollout_of
 from pyplay.scheduler.selection import force_handlers, select
+from pyplay.scheduler.strategy.base import BaseStrategy
 from pyplay.scheduler.strategy.registry import find_strategy
 from pyplay.scheduler.vars_files import VarsFiles
 from pyplay.tasks.contract.events import PlayOutcome, PlayStart
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.strategy.base import BaseStrategy
+lazy from pyplay.scheduler.argspec import argspec_task
+lazy from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.interactive import prompts
 
 
 @dataclass(slots=True)
@@ -48,8 +47,6 @@ class StartAt:
         pattern = self.pattern
         if pattern is None:
             return True
-
-        from fnmatch import fnmatch  # noqa: PLC0415  # only needed for --start-at-task
 
         def is_start(task: Task) -> bool:
             names = (task.name or "", task.label)
@@ -139,8 +136,6 @@ class PlayRun:
         rollout = rollout_of(play, in_order, renderer, context.settings)
         check = None
         if play.validate_argspec is not None:
-            from pyplay.scheduler.argspec import argspec_task  # noqa: PLC0415
-
             check = argspec_task(play, renderer, context.loader, context.read_file)
         present = set(matched)  # the order of a resumed run may name hosts that are gone
         active_hosts: Sequence[str] = ()
@@ -216,8 +211,6 @@ class PlayRun:
             name = str(prompt["name"])
             if name not in self.context.options.extra_vars:
                 self.context.reporter.prompted(prompt)
-                from pyplay.scheduler.interactive import prompts  # noqa: PLC0415
-
                 ask = partial(prompts.ask, prompt, self.context.terminal, renderer, self.context.encrypt)
                 kind = inputs.PASSWORD if is_credential(name) else "prompt"
                 ask = partial(inputs.answer, (kind, self.play.address, name), ask)

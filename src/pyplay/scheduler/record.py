@@ -4,21 +4,15 @@ Each change is a `Delta`. It is applied to the controller's variable store and a
 worker updates its own copy of the store.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from pyplay.base.source.name_facts import CHECKED
-from pyplay.language.variables.log import Delta
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.inventory.varfiles import Snapshot
-    from pyplay.language.variables.fact_cache import BoundedCache
-    from pyplay.language.variables.log import LogWriter
-    from pyplay.language.variables.store import Store
+from pyplay.base.source.shapes import Variables
+from pyplay.language.variables.log import Delta, LogWriter
+lazy from pyplay.language.inventory.varfiles import Snapshot
+lazy from pyplay.language.variables.fact_cache import BoundedCache
+lazy from pyplay.language.variables.store import Store
 
 
 class Recorder:

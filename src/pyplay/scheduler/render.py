@@ -3,10 +3,9 @@
 These are task and play names, tags, the `when` of meta tasks, and keywords such as `run_once`, `throttle` and `serial`.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, cast
 
 from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.dataclass import replace
@@ -14,22 +13,18 @@ from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, Undefined
 from pyplay.base.source.text import Trusted, origin_of
 from pyplay.base.source.vault import Secret
 from pyplay.language.inventory.patterns import select_names, split_pattern
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, number, truth
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.variables.scope import VariableScope
-    from pyplay.scheduler.context import TemplarSource
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.variables.scope import VariableScope
+lazy from pyplay.language.variables.trust import reads_data, reads_task_variable
+lazy from pyplay.scheduler.context import TemplarSource
 
 _EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
 
@@ -63,14 +58,10 @@ class Renderer:
 
         If so, an error should fail only that host.
         """
-        from pyplay.language.variables.trust import reads_data  # noqa: PLC0415  # only needed after an error
-
         return reads_data(raws, self._variables.templar(host, self._play, task))
 
     def may_depend_on_data(self, raws: Sequence[Any], host: str, task: Task) -> bool:
         """Like `reads_data`, but a variable that an earlier task has set counts, too."""
-        from pyplay.language.variables.trust import reads_task_variable  # noqa: PLC0415  # only needed after an error
-
         templar = self._variables.templar(host, self._play, task)
         return self.reads_data(raws, host, task) or reads_task_variable(raws, templar)
 

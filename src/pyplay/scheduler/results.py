@@ -1,34 +1,27 @@
 """Apply task results: update statistics, variables and host states, and send notifications and events."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Origin, Severity
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Trusted, origin_of
 from pyplay.language.playbook.keywords import TASK_FIELDS
-from pyplay.language.playbook.model import Repeat
+from pyplay.language.playbook.model import Block, Repeat, Task
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.syntax import is_template
 from pyplay.scheduler.hidden_values import marked_as_secret
 from pyplay.scheduler.outcome import author_failure, worker_failure
-from pyplay.scheduler.render import without_effects
+from pyplay.scheduler.render import Renderer, without_effects
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
+from pyplay.tasks.contract.messages import IncludeCall, TaskResult
 from pyplay.tasks.contract.outcome import without_internal_keys
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Block, Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.render import Renderer
-    from pyplay.tasks.contract.executor import WorkerLost
-    from pyplay.tasks.contract.messages import IncludeCall, TaskResult
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.missed_hosts import check_delegates
+lazy from pyplay.tasks.contract.executor import WorkerLost
 
 
 class Results:
@@ -272,8 +265,6 @@ class Results:
         notifiers = self._notifiers[name][result.host]
         delegates = [each.delegate for each in notifiers if self._delegating.get(each.task_id) == task.origin]
         if len(set(delegates)) > 1:
-            from pyplay.scheduler.missed_hosts import check_delegates  # noqa: PLC0415  # rarely needed
-
             for handler in self._batch.handlers.find(name):
                 check_delegates(self._batch, handler, result.host, delegates)
 

@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import inputs
 from pyplay.base.source.text import origin_of
-from pyplay.scheduler.render import flattened, without_effects
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Play
-    from pyplay.scheduler.render import Renderer
+from pyplay.language.playbook.model import Play
+from pyplay.scheduler.render import Renderer, flattened, without_effects
+lazy from pyplay.base.config.settings import Settings
 
 ORDERS = ("inventory", "reverse_inventory", "sorted", "reverse_sorted", "shuffle")
 """The valid values of `order`."""

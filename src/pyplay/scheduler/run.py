@@ -1,26 +1,20 @@
 """The scheduler's entry point: run the plays one after another, report the recap and return the exit code."""
 
-from __future__ import annotations
-
+from collections.abc import Generator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from itertools import count
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import nearest
+from pyplay.language.playbook.model import Play
 from pyplay.scheduler.interactive.stepper import QuitRun
 from pyplay.scheduler.play_run import PlayRun, StartAt
 from pyplay.scheduler.render import Renderer
 from pyplay.tasks.contract.events import is_output_closed
+from pyplay.tasks.contract.executor import StoppedTask
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play
-    from pyplay.scheduler.context import RunContext
-    from pyplay.tasks.contract.executor import StoppedTask
+lazy from pyplay.scheduler.context import RunContext
 
 type LoadedPlaybook = tuple[str, Sequence[Play]]
 """A playbook's name on the command line, and its plays. An ad-hoc command has no name."""

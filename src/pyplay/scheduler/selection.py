@@ -1,14 +1,9 @@
 """Filter a play's tasks by --tags and --skip-tags, and restructure it for force_handlers."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.model import Block, Task, TaskKind
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
 
 
 def select(blocks: Iterable[Block], is_selected: Callable[[Task], bool]) -> list[Block]:

@@ -17,16 +17,12 @@ next task of 10,000 hosts can usually be computed once.
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable, Sequence
 from enum import IntEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.language.playbook.model import Block
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
-
-    from pyplay.language.playbook.model import Role, Task
+from pyplay.language.playbook.model import Block, Role, Task
 
 Position = tuple[int, ...]
 """A task's position in the play. Positions sort in written order, with included tasks after their include."""

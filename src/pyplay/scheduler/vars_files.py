@@ -3,10 +3,9 @@
 See `language.playbook.vars_files` for the search order.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
@@ -23,14 +22,11 @@ from pyplay.language.templating.effects import Effects, Reads
 from pyplay.language.templating.read_hook import Call
 from pyplay.language.templating.syntax import is_template
 from pyplay.scheduler.outcome import author_failure
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.render import Renderer
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.language.templating.unknowns.value import find_causing_unknown
+lazy from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.render import Renderer
 
 
 class VarsFiles:
@@ -108,8 +104,6 @@ class VarsFiles:
 
     def _needs_unknown_value(self, error: AuthorError) -> bool:
         """Whether `error` occurred during planning, because a file name needs a value that is not known yet."""
-        from pyplay.language.templating.unknowns.value import find_causing_unknown  # noqa: PLC0415  # only needed after an error
-
         return find_causing_unknown(error) is not None
 
     def _read(self, host: str, stamp: Callable[[str], object], load: Callable[[str], None]) -> None:

@@ -1,27 +1,20 @@
 """Call an action in the way that its task asks for: plainly, in check mode, or as an async job."""
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import BecomeError
+from pyplay.base.source.shapes import Result
 from pyplay.tasks.actions.base import NO_JOB_KEY, ActionCall
 from pyplay.tasks.actions.registry import action_of
-from pyplay.tasks.background import GRACE_SECONDS, JOB_START_SECONDS, start_job, wait_for_job
+from pyplay.tasks.background import GRACE_SECONDS, JOB_START_SECONDS, Background, start_job, wait_for_job
 from pyplay.tasks.contract import outcome
-from pyplay.tasks.contract.messages import JobReport
+from pyplay.tasks.contract.messages import JobReport, JobState
 from pyplay.tasks.hand_over import own_action
 from pyplay.tasks.predictions import LACKS, unpredictable_message
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.background import Background
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.contract.messages import JobState
+lazy from pyplay.tasks.context import TaskContext
 
 _CORE_GRACE_SECONDS = 60.0
 

@@ -1,18 +1,11 @@
 """Tell the live view how far a module call has come: the bytes of its transfer, and whether its host is silent."""
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
-from pyplay.tasks.contract.messages import Activity
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from pyplay.tasks.contract.messages import ActivityKind
-    from pyplay.transport.shipping.call_status import CallStatus
+from pyplay.tasks.contract.messages import Activity, ActivityKind
+lazy from pyplay.transport.shipping.call_status import CallStatus
 
 INTERVAL = 0.25
 """Seconds between two looks at a call. A call that ends sooner reports nothing."""

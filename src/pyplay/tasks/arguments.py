@@ -1,10 +1,8 @@
 """Render a task's module name and arguments: apply module defaults, expand free-form text and templated mappings."""
 
-from __future__ import annotations
-
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PlaybookError
@@ -17,18 +15,14 @@ from pyplay.base.source.text import Computed, origin_of
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.builtin import is_builtin, resolve_action, takes_free_form
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.old_forms import OLD_VALUE_HINT, spells_container
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.own_variables import for_variable
+from pyplay.language.templating.templar import Templar
 from pyplay.language.variables.trust import render_with_trust, resolve_tracking_data
 from pyplay.tasks.contract.values import for_keyword
-
-if TYPE_CHECKING:
-    from collections.abc import Container
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.transport.shipping.search import ModuleSearch
+lazy from pyplay.transport.shipping.search import ModuleSearch
 
 RAW = "_raw_params"
 

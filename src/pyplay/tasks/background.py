@@ -4,25 +4,22 @@ from __future__ import annotations
 
 import asyncio
 import os
+from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import secrets
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.language.templating.omit import OMIT
 from pyplay.tasks.contract.messages import JobState
 from pyplay.tasks.contract.values import number, resolve_keyword, variable
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.actions.base import Remote
-    from pyplay.transport.shipping.client import AsyncJob
-
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.shapes import Result
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.tasks.actions.base import Remote
+lazy from pyplay.transport.shipping.client import AsyncJob
 
 GRACE_SECONDS = 5.0  # how long a fast host may take to answer the last poll
 JOB_START_SECONDS = 300.0  # time added to a job's own limit, for logging in, sending the module and starting it
@@ -44,10 +41,6 @@ class Background:
 
     def job(self) -> AsyncJob:
         """Return a new job with a unique id."""
-        import secrets  # noqa: PLC0415  # imported late, because many runs never need it
-
-        from pyplay.transport.shipping.client import AsyncJob  # noqa: PLC0415
-
         return AsyncJob(f"j{secrets.randbelow(10**12):012d}.{os.getpid()}", self.seconds, self.directory)
 
 

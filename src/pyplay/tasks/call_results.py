@@ -1,31 +1,25 @@
 """Turn a host's answer into a result: parse it, limit its facts, and add what only the controller knows."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import RunnerError
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import ModuleOptions, Result, is_map
 from pyplay.base.source.text import may_be_evaluated
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.call_secrets import learn_from_result
 from pyplay.tasks.contract.hints import add_become_hint, add_library_hint
 from pyplay.transport.shipping.fact_rules import FactRule, third_party_rule
-from pyplay.transport.shipping.quota import cost_of
+from pyplay.transport.shipping.quota import Quota, cost_of
 from pyplay.transport.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
 from pyplay.transport.shipping.sanitizer import limit_facts
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.tasks.context import RemoteRequest
-    from pyplay.tasks.evaluate import Evaluator
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.transport.shipping.build import BuiltModule
-    from pyplay.transport.shipping.interpreter import Interpreter
-    from pyplay.transport.shipping.quota import Quota
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.tasks.context import RemoteRequest
+lazy from pyplay.tasks.evaluate import Evaluator
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.tasks.hosts.connection_options import Destination, login_user
+lazy from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.transport.shipping.interpreter import Interpreter
 
 _MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
 
@@ -112,6 +106,4 @@ def suggest_fix(result: Result, destination: Destination) -> None:
     if destination.connection.kind == "local":
         add_library_hint(result)
     if destination.become is None:
-        from pyplay.tasks.hosts.connection_options import login_user  # noqa: PLC0415
-
         add_become_hint(result, lambda: login_user(destination.connection))

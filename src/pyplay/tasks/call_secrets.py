@@ -3,18 +3,11 @@
 A host may have chosen any of these texts. So they count as derived secrets, and their number is bounded.
 """
 
-from __future__ import annotations
+from collections.abc import Iterable
 
-from typing import TYPE_CHECKING
-
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ModuleOptions, Result, is_list
 from pyplay.remote.module_utils.no_log import logins_in, texts_in
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 _MAX_SECRETS = 5000
 _MIN_TOKEN = 20

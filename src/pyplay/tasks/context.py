@@ -5,35 +5,32 @@ A `Remote` (see `actions.base`) is the object through which an action runs modul
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.source.vault import VaultSecrets
+from pyplay.language.playbook.model import Play, Task
 from pyplay.tasks.hosts.container_settings import EngineSettings
 from pyplay.tasks.hosts.destinations import Destinations
 from pyplay.tasks.keywords import needs_value_check
 from pyplay.tasks.predictions import Predictions
 from pyplay.transport.shipping.quota import Quota
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.errors import HostUnreachable
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.actions.base import Prompter, Remote
-    from pyplay.tasks.background import Background
-    from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, TaskResult
-    from pyplay.tasks.evaluate import Evaluator
-    from pyplay.tasks.file_watch import FileWatch
-    from pyplay.tasks.gate import Gate
-    from pyplay.tasks.hand_over import Choice, HandOver
-    from pyplay.tasks.lookahead.early_answers import EarlyAnswers
-    from pyplay.transport.shipping.call_status import CallStatus
-    from pyplay.transport.shipping.search import ModuleSearch
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.tasks.actions.base import Prompter, Remote
+lazy from pyplay.tasks.background import Background
+lazy from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, TaskResult
+lazy from pyplay.tasks.evaluate import Evaluator
+lazy from pyplay.tasks.file_watch import FileWatch
+lazy from pyplay.tasks.gate import Gate
+lazy from pyplay.tasks.hand_over import Choice, HandOver
+lazy from pyplay.tasks.lookahead.early_answers import EarlyAnswers
+lazy from pyplay.transport.shipping.call_status import CallStatus
+lazy from pyplay.transport.shipping.search import ModuleSearch
 
 
 class TaskVariables(Protocol):

@@ -1,14 +1,9 @@
 """The deadline that a task's `timeout` sets, for code that makes the task wait for reasons of pyplay's own."""
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Generator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
 
 DEADLINE: ContextVar[asyncio.Timeout | None] = ContextVar("deadline", default=None)
 """The deadline of the running attempt, if it has one."""

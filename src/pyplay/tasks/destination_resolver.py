@@ -1,8 +1,6 @@
 """Read from a task's variables where, as whom and in which environment its calls run."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from pyplay.base.blocking import without_blocking
 from pyplay.base.dataclass import replace
@@ -10,18 +8,15 @@ from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.templar import Templar
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.hosts import option_sources
 from pyplay.tasks.hosts.option_sources import RoutePlugins, defined_names
 from pyplay.tasks.keywords import environment_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.hosts.connection_options import Destination, OptionReader
-    from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext
+lazy from pyplay.tasks.hosts.connection_options import Destination, OptionReader
+lazy from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.transport.shipping.interpreter import under_environment
 
 _OPEN_FILES = "ansible_python_module_rlimit_nofile"
 
@@ -74,8 +69,6 @@ class DestinationResolver:
         there = context.variables.templar(request.target, request.play, request.task)
         if delegated := request.target != request.owner:
             there = there.at(Stage.KEYWORDS, request.target)
-        from pyplay.tasks.hosts.connection_options import OptionReader  # noqa: PLC0415
-
         return OptionReader(
             request.target,
             there.with_vars(request.overlay) if request.overlay else there,
@@ -99,8 +92,6 @@ class DestinationResolver:
             if text and text not in secrets:
                 secrets.add(text)
         if environment := environment_of(request.templar, request.task):
-            from pyplay.transport.shipping.interpreter import under_environment  # noqa: PLC0415
-
             if (interpreter := under_environment(destination.interpreter, environment)) != destination.interpreter:
                 destination = replace(destination, interpreter=interpreter)
         return destination, environment

@@ -10,25 +10,18 @@ Some values, such as names, are rendered without the `Evaluator`. They cannot be
 loop, and they have a lower time limit (`seconds_on_loop`).
 """
 
-from __future__ import annotations
-
 import asyncio
 import functools
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import AbstractContextManager
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.blocking import BlockingLookup, SlowRendering, must_not_block, refuse_ahead, without_blocking
 from pyplay.language.templating.effects import effects_of
 from pyplay.language.templating.marks import is_lazy
 from pyplay.language.templating.watch import RenderWatch
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from contextlib import AbstractContextManager
-
-    from pyplay.tasks.threads import RenderThreads
-
+lazy from pyplay.tasks.threads import RenderThreads
 
 _TICKS_PER_TURN = 2  # many quick renderings in a row let the event loop run after about 0.1 s
 _PAUSE_SECONDS = 0.001
@@ -147,7 +140,5 @@ class Evaluator:
         """Return `function(*args)`, run in a thread. `computes` says that it is known to need much CPU time."""
         await asyncio.sleep(0)  # look-ahead drops a coroutine that suspends, and no thread should work for it then
         if self._threads is None:
-            from pyplay.tasks.threads import RenderThreads  # noqa: PLC0415  # rarely needed
-
             self._threads = RenderThreads(self._limit)
         return await self._threads.run(function, args, computes=computes)

@@ -4,26 +4,20 @@ The controller adds them to the variable store only when the whole task has fini
 source of variables, such as `facts`, `set_facts` and `include_vars`.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
 
 from pyplay.base.source.combining import add_vars
+from pyplay.base.source.shapes import Result, Variables
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.templating.scope import MISSING, unwrapped
+from pyplay.language.playbook.model import Task
+from pyplay.language.templating.scope import MISSING, Scope, unwrapped
 from pyplay.language.variables.magic import may_be_injected
 from pyplay.language.variables.scope import VariableScope
 from pyplay.language.variables.store import UNEXPECTED_PREFIX, new_layer, strip_fact_prefixes
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.projections import TASK, projections
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.base.source.shapes import Result, Variables
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.templar import Templar
 
 CACHEABLE = "_ansible_facts_cacheable"
 

@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Container, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.tasks.contract.messages import Round
+from pyplay.tasks.contract.loop_progress import LoopProgress
+from pyplay.tasks.contract.messages import ItemResult, Round
 from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.keywords import notifications_of
-from pyplay.tasks.task_run import NO_GATE, TaskGate
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Mapping
-
-    from pyplay.tasks.contract.loop_progress import LoopProgress
-    from pyplay.tasks.contract.messages import ItemResult
-    from pyplay.tasks.loops import Loop
-    from pyplay.tasks.task_run import Outcomes, TaskRun
+from pyplay.tasks.loops import Loop
+from pyplay.tasks.task_run import NO_GATE, Outcomes, TaskGate, TaskRun
+lazy from pyplay.tasks.parallel.items import ParallelLoop
 
 
 class RepeatedWork(TaskGate):
@@ -56,8 +52,6 @@ class FinishedItems(TaskGate):
 def _items(run: TaskRun, loop: Loop, finished: Mapping[int, ItemResult], in_doubt: Container[int]) -> Outcomes:
     if loop.parallel == 1:
         return _in_turn(run, loop, finished, in_doubt)
-    from pyplay.tasks.parallel.items import ParallelLoop  # noqa: PLC0415  # few loops ask for it
-
     recalls = {position: partial(_outcome_of, item, run) for position, item in finished.items()}
     return ParallelLoop(run, loop, recalls, in_doubt).outcomes()
 

@@ -4,18 +4,13 @@ The base class changes nothing. Look-ahead (see `tasks.lookahead`) subclasses it
 tasks therefore needs no knowledge of look-ahead.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.tasks.actions.base import ActionCall, Remote
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.transport.shipping.build import BuiltModule
-    from pyplay.transport.shipping.client import RunnerClient
-    from pyplay.transport.shipping.module_call import ModuleCall
-    from pyplay.transport.shipping.result import CallResult
+lazy from pyplay.base.source.shapes import ModuleOptions
+lazy from pyplay.tasks.actions.base import ActionCall, Remote
+lazy from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.transport.shipping.client import RunnerClient
+lazy from pyplay.transport.shipping.module_call import ModuleCall
+lazy from pyplay.transport.shipping.result import CallResult
 
 
 class Gate:

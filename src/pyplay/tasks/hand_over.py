@@ -7,28 +7,25 @@ A task that is handed over has the `resolved_action` of `handed_over`, so that p
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
+from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION, HANDED_OVER_PREFIX, short_name
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.tasks.hosts.option_sources import PROGRAM, first
+from pyplay.language.playbook.model import Task
+from pyplay.tasks.hosts.option_sources import PROGRAM, OptionSources, first
 from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS, CORE_SHELLS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic, Origin
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.actions.tables import OptionTables
-    from pyplay.tasks.hosts.option_sources import OptionSources
-    from pyplay.transport.shipping.search import ModuleSearch
+lazy from pyplay.tasks.actions.tables import OptionTables
+lazy from pyplay.tasks.ansible_core import programs
+lazy from pyplay.transport.shipping.search import ModuleSearch
 
 LINUX = "Linux"
 OLD_PYTHON = "Python 2"
@@ -96,8 +93,6 @@ class HandOver:
         need = self.need(sources)
         if need is None and PROGRAM not in sources.defined:
             return None
-        from pyplay.tasks.ansible_core import programs  # noqa: PLC0415  # few runs need it
-
         named, is_on_worker = programs.setting_of(sources), inputs.view().is_remote
         is_off = _is_off(named)
         if (named is None or is_off) and (need is None or (need.is_optional and (is_off or is_on_worker))):
@@ -118,8 +113,6 @@ class HandOver:
     def is_required(self, sources: OptionSources) -> bool:
         """Whether only ansible-core may execute the task. No program is looked for. Raises AuthorError."""
         if PROGRAM in sources.defined:
-            from pyplay.tasks.ansible_core import programs  # noqa: PLC0415  # few runs need it
-
             if (named := programs.setting_of(sources)) is not None and not _is_off(named):
                 return True
         need = self.need(sources)
@@ -189,8 +182,6 @@ class HandOver:
 
     @cached_property
     def _tables(self) -> OptionTables:
-        from pyplay.tasks.actions.tables import OptionTables  # noqa: PLC0415  # most hosts run Linux
-
         return OptionTables(self._search)
 
     def _is_windows_module(self, task: Task) -> bool:

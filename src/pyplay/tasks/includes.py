@@ -1,24 +1,18 @@
 """The worker's part of `include_tasks` and `include_role`: render what the controller is to load."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from pyplay.base.source import inputs
-from pyplay.language.playbook.model import Repeat, TaskKind
+from pyplay.base.source.shapes import ModuleOptions, Result, Variables
+from pyplay.language.playbook.model import Repeat, Task, TaskKind
 from pyplay.language.templating.lookups.search import candidates
+from pyplay.language.templating.templar import Templar
 from pyplay.tasks.arguments import render_apply, render_arguments
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import IncludeCall
 from pyplay.tasks.keywords import attempts_of, delay_of
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.context import TaskContext
 
 INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 

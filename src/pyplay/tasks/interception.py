@@ -1,17 +1,12 @@
 """Send an action's module calls through a mode's middleware (see `parts`)."""
 
-from __future__ import annotations
+from collections.abc import Sequence
+from typing import Any, cast
 
-from typing import TYPE_CHECKING, Any, cast
-
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.tasks.actions.base import ObservedRemote, Remote
 from pyplay.tasks.parts import PREFETCHED, CallMiddleware, FindUnchanged, RemoteCall, chain
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.tasks.remote import TaskRemote
 
 
 class InterceptedRemote:

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import traceback
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.tasks.actions.base import REQUEST_KEY, group_request
 from pyplay.tasks.contract import outcome
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.contract.messages import IncludeCall, TaskResult
+lazy from pyplay.base.source.shapes import Result
+lazy from pyplay.tasks.contract.messages import IncludeCall, TaskResult
 
 
 @dataclass(slots=True)

@@ -5,19 +5,16 @@ A stopped run depends on this: `resume` may repeat an item by itself only if non
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.contract.messages import ItemResult
-from pyplay.transport.shipping.call_status import CallState
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.transport.shipping.call_status import CallStatus
+from pyplay.transport.shipping.call_status import CallState, CallStatus
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.item_outcome import ItemOutcome
 
 
 @dataclass(slots=True, eq=False)

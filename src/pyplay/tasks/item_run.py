@@ -5,21 +5,24 @@ repeat while `until` is false. The methods nest as `run` → `_run` (when) → `
 `_call` (arguments) → `ActionRunner`. A mode wraps these stages with middleware (see `parts`).
 """
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING, Any, final
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, final
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.source.shapes import ModuleOptions, Result, Variables
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.templar import Templar
 from pyplay.tasks.action_runner import ActionRunner
 from pyplay.tasks.actions.base import NO_LOG_KEY, REQUEST_KEY, ActionCall, ActionFailed, ActionRefused
 from pyplay.tasks.arguments import module_defaults, render_action_name, render_arguments
-from pyplay.tasks.background import background_of
-from pyplay.tasks.context import RemoteRequest
+from pyplay.tasks.background import Background, background_of
+from pyplay.tasks.context import RemoteRequest, TaskContext
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.values import add_notices, author_failure, explain, variable
 from pyplay.tasks.deadline import DEADLINE
@@ -47,19 +50,9 @@ from pyplay.tasks.keywords import (
 from pyplay.tasks.parts import NO_PARTS, ActionOptions, ItemParts, RunItem, chain
 from pyplay.tasks.projections import TASK
 from pyplay.tasks.touched import touched_by
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.background import Background
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.gate import Gate
-    from pyplay.tasks.loop_state import LoopState
-    from pyplay.transport.shipping.call_status import CallStatus
+lazy from pyplay.tasks.gate import Gate
+lazy from pyplay.tasks.loop_state import LoopState
+lazy from pyplay.transport.shipping.call_status import CallStatus
 
 
 @final

@@ -1,26 +1,20 @@
 """`keep_remote_files`: leave a copy of a module and its input on the host, so that it can be run by hand."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.remote.module_utils.no_log import texts_in
 from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.transport.connection.shells import exports
-from pyplay.transport.shipping.client import plain_arguments
+from pyplay.transport.shipping.client import RunnerClient, plain_arguments
+from pyplay.transport.shipping.module_call import Blob
 from pyplay.transport.shipping.parts import REMOTE_DIRECTORY
 from pyplay.transport.shipping.result import parse_result
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.tasks.context import RemoteRequest
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.transport.shipping.build import BuiltModule
-    from pyplay.transport.shipping.client import RunnerClient
-    from pyplay.transport.shipping.module_call import Blob
+lazy from pyplay.tasks.context import RemoteRequest
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.transport.shipping.build import BuiltModule
 
 
 async def keep_files(

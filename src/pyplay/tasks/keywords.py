@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import partial
 from types import NoneType
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
@@ -17,16 +17,12 @@ from pyplay.base.source.text import Trusted, origin_of
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.fields import READERS, BadValueError
 from pyplay.language.playbook.keywords import DESTINATION, TASK, Takes, keywords_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
 from pyplay.tasks.contract.values import KEYWORD_ERROR_PREFIX, for_keyword, number, resolve_keyword, truth
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.templar import Templar
 
 _DEBUGGER_VALUES = ("always", "never", "on_failed", "on_unreachable", "on_skipped")
 _DEFAULT_RETRIES = 3

@@ -4,15 +4,11 @@ Only whole lines leave the worker. Each line of a secret is masked by itself, so
 host or the network has cut the output into chunks.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Self
+from collections.abc import Callable
+from typing import Self
 
 from pyplay.tasks.contract.messages import OutputLines
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 MAX_LINE = 1 << 16
 """A longer line is left out. Showing its start could cut a secret in two, and neither part would be masked."""

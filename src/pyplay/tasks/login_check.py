@@ -8,10 +8,11 @@ tells a machine that refuses from one that is gone.
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from enum import Enum, auto
 from functools import partial
-from typing import TYPE_CHECKING, NamedTuple, cast
+from typing import NamedTuple, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import (
@@ -24,23 +25,18 @@ from pyplay.base.diagnostics.errors import (
     UntrustedHost,
 )
 from pyplay.base.shortening import shorten
-from pyplay.tasks.context import RemoteRequest
+from pyplay.base.source.shapes import Variables
+from pyplay.language.playbook.model import Task
+from pyplay.tasks.context import RemoteRequest, TaskContext
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate
 from pyplay.transport.connection.kinds import LOGIN_KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.tasks.hosts.connections import Connections
-    from pyplay.tasks.hosts.visits import Visit
-    from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.tasks.hosts.connections import Connections
+lazy from pyplay.tasks.hosts.visits import Visit
+lazy from pyplay.tasks.remote import TaskRemote
 
 _RESTART_SECONDS = 12  # for a restarting sshd. If it keeps failing, systemd refuses the undo's restart for 10 seconds
 _PROBE_SECONDS = 10

@@ -1,25 +1,22 @@
 """Apply `loop_control` to an item that has ended: the loop variables in its result, its label, and `break_when`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import Result, ResultView, Variables
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import Stage
 from pyplay.tasks.contract.values import explain
 from pyplay.tasks.keywords import first_false
 from pyplay.tasks.projections import TASK
 from pyplay.transport.shipping.sanitizer import NOTICE_KEYS, normalize_notices
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result, ResultView, Variables
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.tasks.loops import Loop
-    from pyplay.tasks.parts import Conditions
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.item_outcome import ItemOutcome
+lazy from pyplay.tasks.loops import Loop
+lazy from pyplay.tasks.parts import Conditions
+lazy from pyplay.tasks.result_keys import may_return
 
 _LOOP_OVERRIDES = frozenset({"msg", "rc"})
 """Result keys that a loop variable of the same name replaces. Source: observed with ansible-core 2.21."""
@@ -66,8 +63,6 @@ class LoopControl:
         """Whether the result key `name` takes precedence over a loop variable of that name."""
         if name in _LOOP_RESERVED:
             return False
-        from pyplay.tasks.result_keys import may_return  # noqa: PLC0415  # rarely needed
-
         return may_return(self._task, name, self._context.names)
 
     async def label(self, ended: ItemOutcome, item_vars: Variables, register: str | None, position: int) -> Any:

@@ -4,21 +4,19 @@ from __future__ import annotations
 
 from dataclasses import field
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable
+from pyplay.base.source.shapes import Result
+from pyplay.language.playbook.model import Task
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.facts import FactStore, facts_as_variables, overruled_facts
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.projections import TASK, projections, task_variable
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.unknowns.value import Unknown
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.context import TaskContext
+lazy from pyplay.language.templating.unknowns.value import Unknown
+lazy from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.tasks.context import TaskContext
 
 
 @dataclass(slots=True)

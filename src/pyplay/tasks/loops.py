@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import operator
+from collections.abc import Iterator
 from dataclasses import field
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import PlaybookError
@@ -16,7 +17,7 @@ from pyplay.base.source.reads import is_data
 from pyplay.base.source.text import SourceMap, TemplateKey, origin_of
 from pyplay.language.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.language.playbook.keywords import PARALLEL_VARIABLE
-from pyplay.language.playbook.model import LoopControl
+from pyplay.language.playbook.model import LoopControl, Task
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.language.templating.character_loops import are_characters_of_list, characters_warning
 from pyplay.language.templating.lazy import LazyMap
@@ -24,16 +25,12 @@ from pyplay.language.templating.old_forms import OldSigns
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import MISSING, Stage
 from pyplay.language.templating.syntax import has_template
+from pyplay.language.templating.templar import Templar
 from pyplay.language.variables.trust import run_tracking_data
 from pyplay.tasks.arguments import sets_variables_from_mapping
 from pyplay.tasks.contract.loop_progress import digest
 from pyplay.tasks.contract.values import number, resolve_keyword, truth, variable
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.literals import parse_literal
 
 _STRING_AS_LIST_WARNING = (
     "{}: the template returns a string that looks like a list, and is treated as that list. Write a single "
@@ -257,8 +254,6 @@ def _parse_literal(text: str) -> list[Any] | dict[Any, Any] | None:
     text = text.strip()
     if text[:1] not in ("[", "{"):
         return None
-
-    from pyplay.language.templating.literals import parse_literal  # noqa: PLC0415  # rarely needed
 
     value = parse_literal(text)
     return value if isinstance(value, (list, dict)) else None  # pyright: ignore[reportUnknownVariableType]  # any

@@ -1,17 +1,13 @@
 """Turn a module's rendered arguments into those that are sent: JSON values, and the `_ansible_*` arguments."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.tasks.call_secrets import learn_from_arguments
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext
+lazy from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.transport.shipping.build import BuiltModule
 
 _USUAL_TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # modules know these without being told
 

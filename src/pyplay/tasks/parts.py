@@ -7,24 +7,19 @@ For example, a plan uses `around_call` to probe the host in place of changing it
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, Concatenate, NamedTuple
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
 from pyplay.tasks.keywords import FalseCondition, first_false
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
-    from typing import Concatenate
-
-    from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.templating.unknowns.value import Unknown
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.background import Background
-    from pyplay.tasks.file_watch import FileWatch
-    from pyplay.tasks.remote import TaskRemote
-
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.unknowns.value import Unknown
+lazy from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.tasks.background import Background
+lazy from pyplay.tasks.file_watch import FileWatch
+lazy from pyplay.tasks.remote import TaskRemote
 
 type RunItem = Callable[[], Awaitable[Result]]
 type RunAttempts = Callable[[int], Awaitable[Result]]

@@ -9,13 +9,11 @@ from __future__ import annotations
 
 import posixpath
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.language.playbook.action_table import ActionTraits, traits_of
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions, Result
+lazy from pyplay.base.source.shapes import ModuleOptions, Result
 
 LACKS = "_lacks"
 """The key of a failed check-mode result that names the missing object: [kind, name]."""

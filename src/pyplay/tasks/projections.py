@@ -11,22 +11,17 @@ After a loop, the expressions also see the loop variables of the last item.
 Source: the Ansible documentation (2.21), and observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Result, is_list, is_map
 from pyplay.base.source.text import Trusted, origin_of
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.values import explain
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.language.templating.templar import Templar
 
 TASK = "_task"
 _TASK_WORD = re.compile(r"\b_task\b")

@@ -11,25 +11,19 @@ import asyncio
 import re
 import secrets
 import shlex
+from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PyplayError, RunnerError
-from pyplay.transport.connection.base import DEFAULT_SHELL, Completed
-from pyplay.transport.connection.become.start import END_PREFIX, NotStarted, start_program
+from pyplay.transport.connection.base import DEFAULT_SHELL, Completed, Connection
+from pyplay.transport.connection.become.start import END_PREFIX, NotStarted, StartedProgram, start_program
 from pyplay.transport.connection.kinds import LOGIN_KINDS
 from pyplay.transport.connection.shells import exports, run_input_until
+from pyplay.transport.shipping.quota import Quota
 from pyplay.transport.shipping.session import MAX_OUTPUT
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
-
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.tasks.live_output import LineStream, LiveOutput
-    from pyplay.transport.connection.base import Connection
-    from pyplay.transport.connection.become.start import StartedProgram
-    from pyplay.transport.shipping.quota import Quota
+lazy from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.tasks.live_output import LineStream, LiveOutput
 
 _CHUNK = 1 << 16
 _EXIT_SECONDS = 1.0  # for the outer shell to exit after its report

@@ -6,12 +6,11 @@ so the code for connections is imported on first use.
 A *Runner* is the Python process on the host that runs modules. A *destination* says where and as whom a task runs.
 """
 
-from __future__ import annotations
-
 import asyncio
-from contextlib import nullcontext
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
+from contextlib import AbstractAsyncContextManager, AbstractContextManager, nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import Any, Protocol, cast
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
@@ -26,6 +25,7 @@ from pyplay.base.diagnostics.errors import (
     RunnerError,
 )
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
+from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.call_results import check_facts, fact_rule, note_interpreter, parse_answer, raw_result, suggest_fix
 from pyplay.tasks.call_secrets import learn_url_logins
@@ -35,35 +35,37 @@ from pyplay.tasks.hand_over import LINUX, OLD_PYTHON, StartOver
 from pyplay.tasks.hosts.departures import blocking_users
 from pyplay.tasks.hosts.option_sources import RoutePlugins
 from pyplay.tasks.module_arguments import arguments_for_host, for_json, internal_arguments
-from pyplay.transport.connection.base import DEFAULT_SHELL, CommandConnection, Completed, ConnectionOptions
+from pyplay.transport.connection.base import (
+    DEFAULT_SHELL,
+    BecomeOptions,
+    CommandConnection,
+    Completed,
+    Connection,
+    ConnectionOptions,
+    Process,
+)
 from pyplay.transport.connection.kinds import DEVICE_ACTIONS
 from pyplay.transport.connection.peer import Peer, host_key_of
 from pyplay.transport.shipping.call_status import CallState, CallStatus
-from pyplay.transport.shipping.quota import cost_of
+from pyplay.transport.shipping.quota import Quota, cost_of
+from pyplay.transport.shipping.result import CallResult
 from pyplay.transport.shipping.sanitizer import add_deprecators
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
-    from contextlib import AbstractAsyncContextManager, AbstractContextManager
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
-    from pyplay.language.collections.finder import ResolvedPlugin
-    from pyplay.ledger.resources.declarations import Declaration
-    from pyplay.tasks.actions.base import Action, ActionCall
-    from pyplay.tasks.ansible_core.remote import CoreRemote
-    from pyplay.tasks.background import Background
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.file_watch import FileWatch
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.tasks.hosts.connection_options import Destination, OptionReader
-    from pyplay.tasks.live_output import LiveOutput
-    from pyplay.transport.connection.base import BecomeOptions, Connection, Process
-    from pyplay.transport.shipping.build import BuiltModule
-    from pyplay.transport.shipping.client import RunnerClient
-    from pyplay.transport.shipping.module_call import ModuleCall
-    from pyplay.transport.shipping.quota import Quota
-    from pyplay.transport.shipping.result import CallResult
-    from pyplay.transport.shipping.search import ModuleFile
+lazy from pyplay.language.collections.finder import ResolvedPlugin
+lazy from pyplay.ledger.resources.declarations import Declaration
+lazy from pyplay.tasks.actions.base import Action, ActionCall
+lazy from pyplay.tasks.activity import reporting
+lazy from pyplay.tasks.ansible_core.action import run
+lazy from pyplay.tasks.ansible_core.remote import CoreRemote
+lazy from pyplay.tasks.background import Background
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext
+lazy from pyplay.tasks.file_watch import FileWatch
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.tasks.hosts.connection_options import Destination, OptionReader
+lazy from pyplay.tasks.live_output import HOST_SIDE, LiveOutput
+lazy from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.transport.shipping.client import RunnerClient
+lazy from pyplay.transport.shipping.module_call import ModuleCall
+lazy from pyplay.transport.shipping.search import ModuleFile
 
 _CONTROLLER = ConnectionOptions(kind="local", host="localhost", address="localhost")
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
@@ -161,8 +163,6 @@ class TaskRemote:
         module, terms = (module, None) if examiner is None else examiner(module, self._access)
         runs_command = module.builtin and module.name == "command" and self._request.background is None
         if live := self._live_output() if runs_command else None:
-            from pyplay.tasks.live_output import HOST_SIDE  # noqa: PLC0415
-
             module = self._access.builder.with_parts(module, HOST_SIDE)
             args = {**args, "_ansible_live": True}
         self._check_lost()
@@ -305,8 +305,6 @@ class TaskRemote:
         return self._access
 
     def _core(self) -> CoreRemote:
-        from pyplay.tasks.ansible_core.remote import CoreRemote  # noqa: PLC0415  # few tasks are handed over
-
         self._check_lost()
         if self._context.early_answers is not None:
             self._context.early_answers.disturb()
@@ -355,15 +353,11 @@ class TaskRemote:
         if traits_of(request.task.resolved_action).shown != "output":  # such as the commands of `reboot`
             return None
         refuse_ahead()  # the lines would appear before the result of an earlier item
-        from pyplay.tasks.live_output import LiveOutput  # noqa: PLC0415
-
         return LiveOutput(request.owner, request.task.id, self._context.emit)
 
     def _reporting_activity(self, status: CallStatus) -> AbstractContextManager[None]:
         if not self._context.options.reports_activity:
             return nullcontext()
-        from pyplay.tasks.activity import reporting  # noqa: PLC0415
-
         return reporting(status, self._request.owner, self._request.task.id, self._context.emit)
 
     @property
@@ -473,8 +467,6 @@ class TaskRemote:
     def action_plugin(self) -> Action | None:
         """Return the action plugin of a user or a collection that runs the task, or None if it has none."""
         if self._request.core:
-            from pyplay.tasks.ansible_core.action import run  # noqa: PLC0415  # few tasks are handed over
-
             return partial(run, core=self._core)
         plugin = self._context.names.action_plugin(self._request.task)
         if plugin is None or self._plugins is None:

@@ -8,23 +8,17 @@ The module cannot be asked instead. Its answer would come from the host, and its
 modules often return keys that their `RETURN` omits, and those in `library/` seldom have one.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import lru_cache
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.actions.tables import ACTIONS, action_path
 from pyplay.transport.shipping.search import ModuleSearch, builtin_directory
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.language.playbook.model import Task
 
 _COMMON = frozenset({
     "changed", "failed", "skipped", "unreachable", "exception", "attempts", "diff", "warnings", "deprecations",

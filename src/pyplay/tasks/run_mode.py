@@ -1,22 +1,16 @@
 """`RunMode`, through which a worker starts each task. Plans, applies and recorded runs have modes of their own."""
 
-from __future__ import annotations
+from collections.abc import Callable
+from typing import Any, Protocol
 
-from typing import TYPE_CHECKING, Any, Protocol
-
-from pyplay.language.templating.read_hook import read_plainly
+from pyplay.base.config.settings import Settings
+from pyplay.language.playbook.model import Task
+from pyplay.language.templating.read_hook import Call, read_plainly
+from pyplay.tasks.context import TaskContext
+from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.read_hook import Call
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.contract.messages import Round, TaskResult
-    from pyplay.tasks.lookahead.early_answers import EarlyAnswers
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 
 
 class RunnableTask(Protocol):

@@ -4,22 +4,24 @@ The worker gets each task's run from its `RunMode`, and `item_run` runs each ite
 `TaskRun`. The modes of `state` wrap the `TaskRun`, and give it `TaskHooks`, which choose the `ItemParts` of each item.
 """
 
-from __future__ import annotations
-
-from collections.abc import Mapping
+from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator, Mapping
 from contextlib import aclosing, suppress
 from functools import partial
 from time import time
-from typing import TYPE_CHECKING, Any, final
+from typing import Any, final
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, RunnerError
+from pyplay.base.source.shapes import Result, Variables
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.templar import Templar
+from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import Activity, LoopStart, TaskResult
 from pyplay.tasks.contract.values import add_notices, author_failure, number
@@ -36,15 +38,6 @@ from pyplay.tasks.loops import Loop, evaluate_loop, has_loop
 from pyplay.tasks.parts import KNOWN, Conditions
 from pyplay.tasks.projections import TASK, project, projections, reads_own_result, task_variable
 from pyplay.transport.shipping.quota import ITEM_COST
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator, Awaitable, Callable, Iterator
-
-    from pyplay.base.source.shapes import Result, Variables
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.context import TaskContext
-
 
 type Outcomes = AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]
 """The variables and the outcome of each item of a loop, in the order of the items."""

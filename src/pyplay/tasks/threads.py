@@ -4,23 +4,16 @@ Python cannot kill a thread, but it can raise an exception in one. That is how a
 `template_timeout`, or when its task is cancelled or times out.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import sys
 import threading
-from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any
+lazy import ctypes
 
-from pyplay.language.templating.watch import rendering_at, too_slow
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from concurrent.futures import Future
-
-    from pyplay.language.templating.watch import Rendering
-
+from pyplay.language.templating.watch import Rendering, rendering_at, too_slow
 
 WAITING_THREADS = 32
 """The threads for renderings that read files, run programs or use the network."""
@@ -59,8 +52,6 @@ class _Job:
 
     def stop(self) -> None:
         """Raise an exception in the job's thread, if it is computing."""
-        import ctypes  # noqa: PLC0415  # rarely needed
-
         if self.computation() is not None:
             ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self.thread), ctypes.py_object(_Stopped))
 

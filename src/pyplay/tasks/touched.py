@@ -1,18 +1,12 @@
 """Name the resources that a changed task has touched, from its arguments and result, without asking the host."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ModuleOptions, ResultView, is_list
 from pyplay.language.playbook.action_table import traits_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions, ResultView
 
 _OTHER_PACKAGE_MODULES = ("apk", "pacman", "pkgng", "yum", "zypper")
 _MAX_PACKAGES = 1000

@@ -9,8 +9,9 @@ plugins that read `ansible.constants`.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.plugin_settings import (
     PLUGIN_ONLY,
@@ -20,17 +21,12 @@ from pyplay.base.config.plugin_settings import (
     read_plugin_rows,
 )
 from pyplay.base.config.setting import Setting, SettingKind
-from pyplay.base.config.settings import SETTINGS
+from pyplay.base.config.settings import SETTINGS, Settings
 from pyplay.base.config.settings_load import LoadedSettings, read_settings
 from pyplay.base.config.third_party_settings import THIRD_PARTY_SETTINGS, read_third_party
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.prefixes import short_name
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.source.shapes import Variables
 
 DEFAULT = "default"
 BASE_SETTINGS: tuple[Setting, ...] = tuple(

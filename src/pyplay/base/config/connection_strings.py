@@ -1,7 +1,5 @@
 """Read the location of a database: a path, a URL, or a `key=value` connection string of libpq, which becomes a URL."""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import quote
 

@@ -3,18 +3,12 @@
 A fragment is a shared set of option definitions. These are generated from our settings table.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
-from pyplay.base.config.setting import SettingKind
-from pyplay.base.config.settings import SETTINGS
+from pyplay.base.config.setting import Setting, SettingKind
+from pyplay.base.config.settings import SETTINGS, Settings
 from pyplay.base.source.prefixes import short_name
-
-if TYPE_CHECKING:
-    from pyplay.base.config.setting import Setting
-    from pyplay.base.config.settings import Settings
 
 _CONSTRUCTED: dict[str, Any] = {
     "compose": {"description": "Variables, each with its expression.", "type": "dict", "default": {}},

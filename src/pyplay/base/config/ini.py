@@ -1,7 +1,5 @@
 """The configuration file as plain sections, for the options of plugins and lookups."""
 
-from __future__ import annotations
-
 import configparser
 
 from pyplay.base.diagnostics.errors import PlaybookError

@@ -3,22 +3,16 @@
 `type_` is the value of `--type`: `base`, `all` or a type of plugin. A `row` is one entry in the table of settings.
 """
 
-from __future__ import annotations
+from collections.abc import Iterable, Sequence
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
+lazy import yaml
 
-from pyplay.base.config.catalogue import BASE_SETTINGS, all_rows, plain_value
-from pyplay.base.config.plugin_settings import PLUGIN_TYPES
-from pyplay.base.config.setting import SettingKind
+from pyplay.base.config.catalogue import BASE_SETTINGS, Catalogue, SettingValue, all_rows, plain_value
+from pyplay.base.config.plugin_settings import PLUGIN_TYPES, PluginOption
+from pyplay.base.config.setting import Setting, SettingKind
 from pyplay.base.config.settings_load import OWN_SECTION
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.base.config.catalogue import Catalogue, SettingValue
-    from pyplay.base.config.plugin_settings import PluginOption
-    from pyplay.base.config.setting import Setting
 
 ALL = "all"
 BASE_TYPE = "base"
@@ -225,8 +219,6 @@ def _expand_ansible_home(text: str) -> str:
 
 
 def _default_as_yaml(row: Setting) -> str:
-    import yaml  # noqa: PLC0415  # only needed for YAML
-
     value = row.default
     if row.kind in LIST_KINDS and value is not None:
         value = [_expand_ansible_home(str(part)) for part in value]

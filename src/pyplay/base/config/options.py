@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.source.shapes import Variables
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -1,7 +1,5 @@
 """The platforms of network devices that Ansible's settings name."""
 
-from __future__ import annotations
-
 NETWORK_GROUPS = (
     *("eos", "nxos", "ios", "iosxr", "junos", "enos", "ce", "vyos", "sros", "dellos9", "dellos10", "dellos6", "asa"),
     *("aruba", "aireos", "bigip", "ironware", "onyx", "netconf", "exos", "voss", "slxos"),

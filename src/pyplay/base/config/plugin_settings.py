@@ -7,17 +7,13 @@ setting for gets a `Setting` of its own here, with the reason why it has no effe
 # ruff: noqa: FBT003  # a setting's default is given by position
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.config.setting import Setting, SettingKind, setting
 from pyplay.base.config.settings import SETTINGS
-from pyplay.base.config.settings_load import read_settings
+from pyplay.base.config.settings_load import LoadedSettings, read_settings
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.config.settings_load import LoadedSettings
 
 PLUGIN_TYPES = (
     *("become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "lookup", "netconf", "shell"),

@@ -8,19 +8,16 @@ A row gives only the names that differ from `ANSIBLE_NAME` and `[defaults] name`
 """
 
 # ruff: noqa: FBT003  # a setting's default is the first argument
-from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.config.setting import SYSTEM_DIRECTORY, Setting, SettingKind, own_setting, plugin_path, setting
 from pyplay.base.config.settings_load import DATABASES, read_settings
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.limits import DEFAULTS
 from pyplay.remote.module_utils.core_version import COMPATIBLE
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.base.config.connection_strings import as_url
 
 _TMPDIRS = ("/var/tmp", "/tmp")  # noqa: S108  # only private directories are made there
 WATCHED_BY_DEFAULT = ("/etc", "/var/spool/cron", "/root/.ssh/authorized_keys")
@@ -750,8 +747,6 @@ class Settings:
         if unknown := values.keys() - type(self).__annotations__.keys():
             raise TypeError(f"unknown settings: {', '.join(sorted(unknown))}")
         for name in filter(values.get, DATABASES):
-            from pyplay.base.config.connection_strings import as_url  # noqa: PLC0415  # keeps start-up fast
-
             values[name] = as_url(values[name])
         self.__dict__.update({"origins": {}, **values})
 

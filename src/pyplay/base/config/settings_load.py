@@ -9,11 +9,14 @@ from __future__ import annotations
 import math
 import os
 import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import configparser
+lazy import pwd
 
-from pyplay.base.config.setting import SettingKind
+from pyplay.base.config.setting import Setting, SettingKind
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.deprecated import SETTINGS, deprecated, old_form
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
@@ -24,11 +27,7 @@ from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.decoding import BOM, INI_COMMENT, decode, decode_utf8
 from pyplay.base.source.diagnostic_text import source_line
 from pyplay.base.source.ownership import is_world_writable, other_owner
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.base.config.setting import Setting
+lazy from pyplay.base.config.connection_strings import is_mistyped
 
 OWN_SECTION = "pyplay"
 DATABASES = ("ledger_url", "history_url")
@@ -291,8 +290,6 @@ def find_key(path: str, section: str, key: str) -> tuple[Origin, int]:
 
 def read_config(path: str) -> dict[str, dict[str, str]]:
     """Return the ini file at `path` as `{section: {key: value}}`, with lower-case keys. Raises OptionsError."""
-    import configparser  # noqa: PLC0415  # only if there is a file
-
     parser, text = configparser.RawConfigParser(inline_comment_prefixes=(";",)), ""
     try:
         text = decode_utf8(inputs.read_bytes(inputs.named_by_user(path)), path, comment=INI_COMMENT)
@@ -567,8 +564,6 @@ class _ValueParser:
 
 def _check_location(text: str, source: str) -> None:
     """Raise InvalidValueError for a mistyped URL, which would otherwise name a file after its password."""
-    from pyplay.base.config.connection_strings import is_mistyped  # noqa: PLC0415  # keeps start-up fast
-
     if is_mistyped(text):
         hint = "variables are not expanded in it; start the path of a ledger with ./, or with ~/ in place of $HOME/"
         raise InvalidValueError(source, "a URL of the form postgresql://USER@HOST/DATABASE", "", hint)
@@ -590,8 +585,6 @@ def _home(environ: Mapping[str, str]) -> str:
     """Return the user's home directory. Try HOME, then the user database, and fall back to `/`."""
     if home := environ.get("HOME"):
         return home
-    import pwd  # noqa: PLC0415  # HOME is normally set, except in services and cron jobs
-
     try:
         return pwd.getpwuid(os.getuid()).pw_dir
     except KeyError:

@@ -5,19 +5,14 @@ that table is loaded at every start, while this one is read only on demand.
 """
 
 # ruff: noqa: FBT003  # a setting's default is the second argument
-from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.config.platforms import FACTS_MODULES, NETWORK_GROUPS
 from pyplay.base.config.setting import Setting, SettingKind, plugin_path, setting
 from pyplay.base.config.settings import SETTINGS
-from pyplay.base.config.settings_load import read_settings
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.config.settings_load import LoadedSettings
+from pyplay.base.config.settings_load import LoadedSettings, read_settings
 
 _GALAXY = "only ansible-core's ansible-galaxy uses it"
 _INSTALL = "it affects only `pyplay install`"

@@ -1,11 +1,10 @@
 """`pyplay config validate`: find unknown settings in a configuration file or the environment."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
 from pyplay.base.config.catalogue import all_rows
+from pyplay.base.config.setting import Setting
 from pyplay.base.config.settings_load import (
     OTHER_OWN_VARIABLES,
     OTHER_SECTIONS,
@@ -16,11 +15,6 @@ from pyplay.base.config.settings_load import (
 )
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.config.setting import Setting
 
 OTHER_VARIABLES = re.compile(
     r"ANSIBLE_(GALAXY_SERVER|TEST|LOOKUP|CALLBACK|INVENTORY_PLUGIN|VARS_PLUGIN|RUNAS|PSRP|WINRM)_.*"

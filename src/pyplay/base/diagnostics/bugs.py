@@ -4,8 +4,6 @@ There are two cases. If the system ran out of processes, file descriptors or mem
 raise. Anything else is a bug in pyplay, and its traceback is saved to a file for the bug report.
 """
 
-from __future__ import annotations
-
 import errno
 
 from pyplay.base.diagnostics.memory import free_memory, is_out_of_memory, largest_input

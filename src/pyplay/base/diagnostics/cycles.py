@@ -1,13 +1,8 @@
 """Format dependency cycles for error messages, such as roles or files that import each other."""
 
-from __future__ import annotations
+from collections.abc import Sequence
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.base.diagnostics.model import Origin
 
 
 def format_cycle(names: Sequence[str]) -> str:

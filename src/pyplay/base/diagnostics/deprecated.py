@@ -7,18 +7,10 @@ table, because the modules report those on the host.
 Source: observed by running ansible-core 2.21.
 """
 
-from __future__ import annotations
+from collections.abc import Mapping
 
-from typing import TYPE_CHECKING
-
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-
 
 SPELLINGS: Mapping[str, tuple[str, str]] = {
     "action-mapping": ("a mapping under '{key}' is deprecated", "use the module name as the task's key"),

@@ -1,7 +1,5 @@
 """Recognize the Unicode encoding of a file from its first bytes."""
 
-from __future__ import annotations
-
 import codecs
 
 HEAD_SIZE = 8

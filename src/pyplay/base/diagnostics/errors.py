@@ -20,17 +20,11 @@
 A task that failed is not an exception: it is a `TaskResult`. Any other exception is a bug and is caught in `cli.edge`.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Self
+from collections.abc import Iterable
+from typing import Self
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.model import Diagnostic
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.diagnostics.model import Origin
+from pyplay.base.diagnostics.model import Diagnostic, Origin
 
 
 class PyplayError(Exception):

@@ -3,13 +3,12 @@
 A hint names the libraries, and never one of pyplay's extras: `pyplay` on PyPI is an unrelated program.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import sys
 from pathlib import Path
 from typing import Any
+lazy import tomllib
 
 PACKAGES = {
     "azure": "azure-identity", "Crypto": "pycryptodome", "dateutil": "python-dateutil", "dns": "dnspython",
@@ -46,8 +45,6 @@ def library_command(*packages: str, requirements: str = "", prefix: str = sys.pr
 
 def _uv_tool_command(receipt: Path) -> list[str]:
     """Return the command that has installed the tool. uv removes every library that the command does not name."""
-    import tomllib  # noqa: PLC0415  # only for a hint
-
     try:
         tool = tomllib.loads(receipt.read_text(errors="replace"))["tool"]
         own, *others = tool["requirements"]

@@ -1,8 +1,7 @@
 """What is needed to report that memory has run out: some free memory, and the file that probably took the rest."""
 
-from __future__ import annotations
-
 from contextlib import suppress
+lazy import mmap
 
 _LARGE = 1 << 20  # bytes; a smaller file is not the cause
 _RESERVE_SIZE = 16 << 20
@@ -15,8 +14,6 @@ def note_input(path: str, size: int) -> None:
     if size >= _LARGE:
         _large_inputs[path] = size
         if not _reserve:
-            import mmap  # noqa: PLC0415  # few inputs are large
-
             with suppress(OSError):
                 _reserve.append(mmap.mmap(-1, _RESERVE_SIZE, flags=mmap.MAP_PRIVATE))
 

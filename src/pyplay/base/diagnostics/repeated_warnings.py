@@ -1,11 +1,7 @@
 """Count the warnings of a kind that has been shown once. An old project may have the same one in fifty places."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+from collections.abc import Callable
+lazy import textwrap
 
 _MAX_MESSAGE = 70  # characters
 
@@ -35,8 +31,6 @@ class RepeatedWarnings:
         for (heading, message), count in self._repeats.items():
             if not count:
                 continue
-            import textwrap  # noqa: PLC0415  # every command loads this module
-
             places = "1 more place" if count == 1 else f"{count} more places"
             example = f' as "{textwrap.shorten(message, _MAX_MESSAGE, placeholder=" …")}"' if message else ""
             lines.append(f"{heading}: the same{example} in {places}; -v names them")

@@ -1,12 +1,8 @@
 """Spelling suggestions: find the known word closest to a misspelt one."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from itertools import islice
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
+lazy import shlex
 
 # The words may be the keys of a host's result, and comparing them is slow.
 _MAX_CANDIDATES, _MAX_LENGTH = 20_000, 64
@@ -54,8 +50,6 @@ def nearest(word: str, known: Iterable[str]) -> str | None:
 
 def shell_word(text: str) -> str:
     """Quote `text` for use in a suggested command, which the user may paste into a shell."""
-    import shlex  # noqa: PLC0415  # only needed for hints
-
     return shlex.quote(text)
 
 

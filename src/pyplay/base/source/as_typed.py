@@ -1,7 +1,5 @@
 """Keep versions, revisions and names as the user typed them: YAML reads `1.10` as 1.1, and `0123` as 83."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Parse the words that Ansible accepts for true and false in keywords, options and settings."""
 
-from __future__ import annotations
-
 TRUE = frozenset({"yes", "on", "1", "true", "t", "y"})
 FALSE = frozenset({"no", "off", "0", "false", "f", "n"})
 

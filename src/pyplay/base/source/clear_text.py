@@ -6,20 +6,15 @@ files are read from disk, and not through `inputs`: they decide what is shown, s
 
 # ruff: noqa: PTH113, PTH118, PTH123, PTH202, PTH208  # a tree has many files, and `Path` is slow
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import cached_property
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from pyplay.base.source import inputs
 lazy from pyplay.base.source.git import ignored_files
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
 
 _FOLDERS = frozenset({
     "tasks", "handlers", "defaults", "vars", "group_vars", "host_vars", "templates", "files", "roles", "playbooks",

@@ -1,17 +1,11 @@
 """Combine variables from several sources by replacing or merging, according to `hash_behaviour`."""
 
-from __future__ import annotations
+from collections.abc import Iterable, Mapping
+from typing import Any, Self, cast
 
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Self, cast
-
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.reads import is_data
 from pyplay.base.source.text import SourceMap, VaultPath, origin_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.diagnostics.model import Origin
 
 
 class Overridden:

@@ -5,20 +5,15 @@ are not UTF-8, such as Latin-1 letters, are called *stray bytes* here. `decode` 
 reader then decides: they are harmless in a comment, and `require_utf8` refuses them elsewhere.
 """
 
-from __future__ import annotations
-
 import codecs
 import errno
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from pyplay.base.diagnostics.encodings import encoding_of
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source import inputs, limits
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 BOM = "\ufeff"
 NO_BREAK_SPACES = "\xa0\u2007\u202f"

@@ -1,18 +1,12 @@
 """Render a diagnostic as text, with the source line and a caret under the problem."""
 
-from __future__ import annotations
-
 import io
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.encodings import HEAD_SIZE, encoding_of
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.source.inputs import is_file, open_bytes
 from pyplay.base.wrapping import display_width
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Diagnostic, Origin
 
 RESET = "\x1b[0m"
 BOLD = "\x1b[1m"

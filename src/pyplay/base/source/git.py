@@ -6,21 +6,16 @@ asked whether there is one, so its failure cannot be mistaken for "no repository
 
 # ruff: noqa: PTH100, PTH114, PTH118, PTH120  # a tree has many files, and `Path` is slow
 
-from __future__ import annotations
-
 import os
 import re
 from collections import defaultdict
+from collections.abc import Callable, Iterable
 from functools import cache
 from pathlib import Path
 from stat import S_ISVTX
-from typing import TYPE_CHECKING
 lazy import subprocess
 
 from pyplay.base.diagnostics.errors import AuthorError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
 
 _SET_FOR_HOOKS = ("GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE")  # they may name another repository
 _REFTABLE_HEAD = "ref: refs/heads/.invalid"

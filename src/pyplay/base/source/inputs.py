@@ -14,25 +14,22 @@ loader, filter and plugin. Inputs that must never be recorded, such as keys and 
 
 # ruff: noqa: PTH109, PTH117, PTH118, PTH123  # paths stay as users wrote them
 
-from __future__ import annotations
-
 import errno
 import io
 import os
 import sys
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from stat import S_ISCHR, S_ISDIR, S_ISFIFO, S_ISREG
-from typing import TYPE_CHECKING, Any, BinaryIO
+from typing import Any, BinaryIO
+lazy import datetime as dt
+lazy from random import Random, SystemRandom
 
 from pyplay.base.source import limits, read_log
+lazy from pyplay.base.blocking import require_thread
 
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
-    from random import Random
-
-    StrPath = str | os.PathLike[str]
+type StrPath = str | os.PathLike[str]
 
 Question = tuple[Any, ...]
 """The key under which a result is recorded: a label, then the values that the result depends on.
@@ -226,8 +223,6 @@ def _python() -> str:
 
 def random_source(*question: Any) -> Random:
     """Return a random number generator for one use. In an apply, it produces the same numbers as in the plan."""
-    from random import Random, SystemRandom  # noqa: PLC0415  # few runs need it
-
     return SystemRandom() if _view.is_live else Random(answer(question, lambda: os.urandom(32).hex()))  # noqa: S311  # seeded by the system
 
 
@@ -378,8 +373,6 @@ def open_on_disk(path: str) -> BinaryIO:
     """
     stat_result = os.stat(path)  # noqa: PTH116
     if stat_result.st_size > _LARGE_FILE_SIZE:
-        from pyplay.base.blocking import require_thread  # noqa: PLC0415  # most files are small
-
         require_thread()
     file = open(path, "rb")  # noqa: SIM115  # the caller closes it
     if stat_result.st_size and (stat_result.st_size <= MAX_READ or not os.path.realpath(path).startswith("/proc/")):

@@ -7,8 +7,6 @@ still read. Source: observed in ansible-core 2.21.
 
 # ruff: noqa: PTH103, PTH105, PTH108, PTH111, PTH118, PTH123  # paths stay strings, which is faster for many small files
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

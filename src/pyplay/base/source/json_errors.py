@@ -1,7 +1,5 @@
 """Explain the syntax errors for which advice about YAML would mislead: invalid JSON, and other languages' comments."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -3,18 +3,14 @@
 YAML 1.1 reads some valid JSON differently: `1e-07` is a string, and U+2028 is a line break.
 """
 
-from __future__ import annotations
-
 import json
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import yaml
 
 from pyplay.base.source import scalars
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _STRING = r'"(?:[^"\\]++|\\.)*+"'
 _TOKEN = re.compile(

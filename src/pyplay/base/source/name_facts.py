@@ -4,8 +4,6 @@ A host that reported `../../secrets` or `host_vars/db1` for such a fact could ma
 With `a; reboot`, it could add to a command that a playbook runs on the controller or on another host.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,15 +1,11 @@
 """Check who controls a path. Files that pyplay picks up by itself, like ./ansible.cfg, must not be another user's."""
 
-from __future__ import annotations
-
 import os
 import stat
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+lazy import pwd
 
 from pyplay.base.source import inputs
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def is_world_writable(path: str) -> bool:
@@ -35,8 +31,6 @@ def other_owner(path: str, environ: Mapping[str, str]) -> str | None:
 
 
 def _user_name(uid: int) -> str:
-    import pwd  # noqa: PLC0415  # rarely needed
-
     try:
         return pwd.getpwuid(uid).pw_name
     except KeyError:

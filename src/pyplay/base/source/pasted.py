@@ -3,8 +3,6 @@
 The readers keep these as ansible-core does. `decoding` handles the ways in which a whole file is saved.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import islice
 

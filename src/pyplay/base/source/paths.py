@@ -4,15 +4,12 @@ These functions always read the real disk. For files that a plan must record and
 in `inputs` instead.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 import time
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
-if TYPE_CHECKING:
-    from pathlib import Path
+lazy from pyplay.base.diagnostics.suggest import nearest
 
 LEDGER_PATH = ".pyplay/ledger.db"
 """Where a project keeps its ledger, unless a setting names another place."""
@@ -66,8 +63,6 @@ def is_dir(path: str | Path) -> bool:
 
 def similar_file_hint(path: str) -> str:
     """Suggest a file beside the missing `path` that has another extension or a similar name. Return "" if none has."""
-    from pyplay.base.diagnostics.suggest import nearest  # noqa: PLC0415  # only needed for errors
-
     directory, name = os.path.split(path)
     try:
         with os.scandir(directory or ".") as entries:

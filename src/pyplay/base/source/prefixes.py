@@ -1,7 +1,5 @@
 """The collection names that can qualify Ansible's own modules and plugins, as in `ansible.builtin.copy`."""
 
-from __future__ import annotations
-
 BUILTIN_COLLECTION = "ansible.builtin"
 LEGACY_COLLECTION = "ansible.legacy"
 POSIX_COLLECTION = "ansible.posix"

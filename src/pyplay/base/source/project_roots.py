@@ -1,13 +1,8 @@
 """Find the root of a project, and a name for it on which all its checkouts agree."""
 
-from __future__ import annotations
-
 import os
 import re
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from pathlib import Path
+lazy from pathlib import Path
 
 _ROOT_NAMES = ("ansible.cfg", ".git")
 

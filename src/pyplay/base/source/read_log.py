@@ -7,12 +7,9 @@ calls `note`. Both do nothing unless a log is installed, as in a run with a ledg
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, NamedTuple
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
+from typing import Any, NamedTuple
 
 # The kinds of read. The ledger stores these words, and those of the sources below.
 VARIABLE = "variable"

@@ -20,16 +20,14 @@ import enum
 import re
 from datetime import date
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.text import MarkedText, SourceList, SourceMap
 from pyplay.base.source.vault import VaultText
 from pyplay.remote.module_utils.secret_names import names_secret
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Origin
 
 
 class SetBy(enum.Enum):

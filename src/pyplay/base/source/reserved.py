@@ -3,15 +3,11 @@
 Source: the Ansible documentation, "Playbook keywords"; observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.source.text import SourceMap, origin_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 RESERVED = frozenset((
     "action", "always", "any_errors_fatal", "args", "async", "async_val", "become", "become_exe", "become_flags",

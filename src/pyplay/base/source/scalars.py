@@ -3,8 +3,6 @@
 This uses the tables of PyYAML's SafeLoader (YAML 1.1), so that a value means the same as it does in Ansible.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import yaml

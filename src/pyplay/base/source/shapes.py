@@ -1,7 +1,5 @@
 """The shapes of the values that packages hand to each other, and checks of a value's form."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, TypeGuard, cast
 

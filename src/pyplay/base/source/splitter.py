@@ -4,17 +4,12 @@ Words are separated by spaces and newlines, but not by tabs. Quotes and Jinja de
 `msg={{ a + b }}` is one word. Source: observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.text import SourceMap, Trusted, may_be_evaluated, origin_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
 
 _CLOSERS = {"{{": "}}", "{%": "%}", "{#": "#}"}
 _SPECIAL = re.compile(r"[{'\"\\]")

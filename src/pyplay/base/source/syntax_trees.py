@@ -1,17 +1,12 @@
 """Parse an expression, and read single nodes of a template's syntax tree."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 import jinja2
 from jinja2 import nodes
 from jinja2.parser import Parser
 
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _LOOKUPS = frozenset({"lookup", "query", "q"})
 INDIRECT_ACCESS = frozenset({"hostvars", "vars", *_LOOKUPS})

@@ -6,8 +6,6 @@ output, file contents and lookup results are plain strings, so a host cannot inj
 Source: data tagging in Ansible 2.19 ("only trusted sources are templates").
 """
 
-from __future__ import annotations
-
 from typing import Any, Self, TypeGuard
 
 from pyplay.base.diagnostics.model import Origin

@@ -4,18 +4,13 @@ The parser records only where the whole string starts. To find the option's colu
 file.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import diagnostic_text
 from pyplay.base.source.splitter import UnbalancedError, split_spans
 from pyplay.base.source.text import origin_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from typing import Any
 
 
 def name_place(key: str, args: Mapping[Any, Any], origins: Mapping[Any, Origin]) -> tuple[Origin | None, int]:

@@ -9,17 +9,15 @@ from __future__ import annotations
 
 import datetime as dt
 import os
-from typing import TYPE_CHECKING, Any, Self
+from collections.abc import Iterable, Sequence
+from typing import Any, Self
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.decoding import BOM, to_utf8
 from pyplay.base.source.text import Trusted
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.base.source.vault_cipher import open_payload
 
 HEADER = "$ANSIBLE_VAULT"
 HEAD_SIZE = 64
@@ -257,8 +255,6 @@ def decrypt(text: str, password: bytes) -> bytes | None:
 
     Raises ValueError if `text` is not valid vault text.
     """
-    from pyplay.base.source.vault_cipher import open_payload  # noqa: PLC0415  # few runs decrypt anything
-
     parse_header(text)
     return open_payload("".join(text.lstrip().split("\n", 1)[-1].split()), password)
 

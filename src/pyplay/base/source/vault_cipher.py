@@ -6,14 +6,16 @@ derived from the password with 10,000 rounds of PBKDF2-HMAC-SHA256.
 Source: the Ansible documentation, "Ansible Vault payload format".
 """
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 from binascii import Error as HexError
 from binascii import unhexlify
 from functools import lru_cache
 from typing import Any
+
+lazy from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
+lazy from cryptography.hazmat.primitives.hashes import SHA256
+lazy from cryptography.hazmat.primitives.kdf.pbkdf2 import PBKDF2HMAC
 
 ROUNDS = 10_000
 
@@ -47,14 +49,9 @@ def encrypt(data: bytes, password: bytes, salt: bytes) -> str:
 
 @lru_cache(1024)  # slow by design, and each host may open the same text
 def _derive_keys(password: bytes, salt: bytes) -> tuple[bytes, bytes, bytes]:
-    from cryptography.hazmat.primitives.hashes import SHA256  # noqa: PLC0415  # heavy, rarely used
-    from cryptography.hazmat.primitives.kdf.pbkdf2 import PBKDF2HMAC  # noqa: PLC0415
-
     derived = PBKDF2HMAC(SHA256(), 80, salt, ROUNDS).derive(password)  # hashlib with OpenSSL 3.0 takes twice as long
     return derived[:32], derived[32:64], derived[64:]
 
 
 def _cipher(key: bytes, counter: bytes) -> Any:
-    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes  # noqa: PLC0415  # heavy, rarely used
-
     return Cipher(algorithms.AES(key), modes.CTR(counter))

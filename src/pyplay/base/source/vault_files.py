@@ -1,7 +1,5 @@
 """Encrypt, decrypt, rekey and edit files for the `vault` command. `-` is standard input or output."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shlex
@@ -10,18 +8,13 @@ import stat
 import subprocess
 import sys
 import tempfile
+from collections.abc import Generator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.pasted import late_vault_header
-from pyplay.base.source.vault import encrypt, is_vault_text, vault_text_of
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.base.source.vault import Unlocked, VaultSecret, VaultSecrets
+from pyplay.base.source.vault import Unlocked, VaultSecret, VaultSecrets, encrypt, is_vault_text, vault_text_of
 
 STANDARD_STREAM = "-"
 

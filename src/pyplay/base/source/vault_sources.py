@@ -1,9 +1,8 @@
 """Load vault passwords from their sources: a file, a program that prints the password, or a prompt."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
+lazy import subprocess
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.encodings import encoding_of
@@ -21,10 +20,7 @@ from pyplay.base.source.vault import (
     vault_text_of,
 )
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    Ask = Callable[[str], str]
+type Ask = Callable[[str], str]
 
 _UNNAMED_PROMPT = "prompt_ask_vault_pass"
 PROMPTS = ("prompt", _UNNAMED_PROMPT)
@@ -132,8 +128,6 @@ def _run(path: str, label: str) -> bytes:
     argv = [os.path.abspath(path)]  # noqa: PTH100  # keep symlinks: the program may check its own name
     if os.path.splitext(path)[0].endswith("-client"):  # noqa: PTH122  # str paths
         argv += ["--vault-id", label]
-    import subprocess  # noqa: PLC0415  # only needed for password programs
-
     process = subprocess.run(argv, capture_output=True, check=False)
     if process.returncode:
         stderr = process.stderr.decode(errors="replace").strip()

@@ -7,9 +7,9 @@ and `!vault` values stay encrypted as `VaultText`.
 Source: the Ansible documentation, "YAML syntax".
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any, Literal
+lazy from pathlib import Path
 
 import yaml
 
@@ -19,12 +19,13 @@ from pyplay.base.diagnostics.memory import note_input
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source import decoding, inputs, limits, pasted, scalars
-from pyplay.base.source.as_typed import restore_text
+from pyplay.base.source.as_typed import TextRule, restore_text
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceList, SourceMap, TemplateKey, Trusted, VaultPath
 from pyplay.base.source.vault import (
     SECRET_SCALARS,
     Secret,
+    VaultSecrets,
     VaultText,
     as_plain,
     as_secret,
@@ -32,18 +33,13 @@ from pyplay.base.source.vault import (
     vault_text_of,
 )
 from pyplay.base.source.yaml_size import AliasMeter, check_value_count
+lazy from pyplay.base.source.json_events import JsonParser, is_json
+lazy from pyplay.base.source.yaml_characters import checked
+lazy from pyplay.base.source.yaml_errors import unquoted_template
+lazy from pyplay.base.source.yaml_fixes import NodeScorer
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-    from typing import Literal
-
-    from pyplay.base.source.as_typed import TextRule
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.base.source.yaml_fixes import NodeScorer
-
-    OnWarning = Callable[[Diagnostic], object]
-    Duplicates = Literal["warn", "error", "ignore"]
+type OnWarning = Callable[[Diagnostic], object]
+type Duplicates = Literal["warn", "error", "ignore"]
 
 PARSER: Any = getattr(getattr(yaml, "cyaml", None), "CParser", yaml.SafeLoader)
 """The event parser: libyaml, or PyYAML's own parser if libyaml is missing."""
@@ -106,8 +102,6 @@ def check_characters(text: str, start: Origin, on_warning: OnWarning | None = No
     """Return the YAML `text`, which begins at `start`, ready for the parser. See `yaml_characters.checked`."""
     if text.isascii():
         return text
-    from pyplay.base.source.yaml_characters import checked  # noqa: PLC0415  # most files are ASCII
-
     return checked(text, start, on_warning)
 
 
@@ -134,8 +128,6 @@ def load_text(
     check_value_count(text, name)
     text = check_characters(text, Origin(name, line), on_warning)
     if text.lstrip()[:1] in ("{", "["):
-        from pyplay.base.source.json_events import JsonParser, is_json  # noqa: PLC0415  # most files are not JSON
-
         if is_json(text):  # as in ansible-core, where a repeated key of JSON is no fault
             parser, duplicates = JsonParser, "ignore"
     builder = _Builder(
@@ -444,8 +436,6 @@ class _Builder:
         """Return the error for a list or mapping that is used as a key. The usual cause is an unquoted `{{ … }}`."""
         flow = getattr(event, "flow_style", False)
         key_start: Any = key.start_mark
-        from pyplay.base.source.yaml_errors import unquoted_template  # noqa: PLC0415
-
         if flow and type(key) is yaml.MappingStartEvent and key_start.index == event.start_mark.index + 1:
             return PlaybookError([unquoted_template(self._origin(event), self.text, self.first_line)])
         origin = self._origin(key)

@@ -5,20 +5,16 @@ mean something else. Such a space is found by parsing the text a second time, wi
 the indentation and the keys.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Iterator
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import yaml
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.source import decoding, limits, pasted
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
 
 _LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _SPACE = f"[{decoding.NO_BREAK_SPACES}]"

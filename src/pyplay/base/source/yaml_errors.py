@@ -5,23 +5,16 @@ that makes the text valid (see `yaml_fixes`). If there is none, it runs the `_ch
 recognizes one common mistake from the parser's message and the nearby lines.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 import yaml
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source.json_errors import explain_json_or_comment
-from pyplay.base.source.yaml_fixes import Edit, Typo, find_edit, requote
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.base.source.yaml_fixes import NodeScorer
+from pyplay.base.source.yaml_fixes import Edit, NodeScorer, Typo, find_edit, requote
 
 DEPTH_HINT = "no value of max_nesting allows this depth; move nested parts into separate variables or files"
 _CLOSING = {"[": "]", "{": "}"}

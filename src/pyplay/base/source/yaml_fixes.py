@@ -10,16 +10,14 @@ playbook.
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterator, Sequence
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 import yaml
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    NodeScorer = Callable[[Any], float]
-    """Takes a parsed YAML node. Returns 0 if it looks like the expected content, and a penalty otherwise."""
+type NodeScorer = Callable[[Any], float]
+"""Takes a parsed YAML node. Returns 0 if it looks like the expected content, and a penalty otherwise."""
 
 _LINES_BEFORE, _LINES_AFTER = 400, 80
 """Roughly how many lines before and after the error are parsed again for each edit."""

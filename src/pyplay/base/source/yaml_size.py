@@ -1,15 +1,11 @@
 """Refuse YAML that would need too much memory, before that memory is used."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection
+from typing import Any
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import limits
 from pyplay.base.source.shapes import is_list, is_map
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
 
 _VALUES_PER_COPY = 3  # unlike an alias, a merged key takes memory at once
 _CHARACTERS_PER_VALUE = 64  # a long string counts as several values

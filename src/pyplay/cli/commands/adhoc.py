@@ -1,7 +1,5 @@
 """`pyplay adhoc PATTERN -m MODULE -a ARGS`: run one module on some hosts."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 
@@ -9,6 +7,9 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
+lazy from pyplay.commands.regular_run import mode_of, observing_of
+lazy from pyplay.run import adhoc, opening
+lazy from pyplay.run.history_recording.command import recorded
 
 ADHOC = (
     o.option("-m", "--module-name", default=None, metavar="NAME", help="The module to run (default: command)."),
@@ -53,10 +54,6 @@ ADHOC = (
 @click.argument("pattern", metavar="PATTERN")
 def command(**params: Any) -> int:
     """Run one module on the hosts that PATTERN matches."""
-    from pyplay.commands.regular_run import mode_of, observing_of  # noqa: PLC0415  # --help and --version need none of it
-    from pyplay.run import adhoc, opening  # noqa: PLC0415
-    from pyplay.run.history_recording.command import recorded  # noqa: PLC0415
-
     reporters = partial(adhoc.reporters, one_line=params["one_line"])
     project, console = opening.open_project(o.request(params), o.caller(params), choose_reporters=reporters)
     if params["list_hosts"]:

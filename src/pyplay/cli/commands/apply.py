@@ -1,7 +1,5 @@
 """`pyplay apply`: do exactly what a plan shows."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click
@@ -12,6 +10,9 @@ from pyplay.cli import options as o
 from pyplay.cli.commands.plan import PLANNING_OPTIONS, check_options
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, LOCKOUT
+lazy from pyplay.commands import plan_and_apply
+lazy from pyplay.state.plan.file.archive import is_plan_file
+lazy from pyplay.state.plan.file.overrides import PASSWORD_OPTIONS
 
 APPLY_OPTIONS = (
     *LOCK,
@@ -44,9 +45,6 @@ def command(**params: Any) -> int:
     A saved plan is applied without confirmation. Options that would change the plan, such as --limit or -e, cannot be
     used with it.
     """
-    from pyplay.commands import plan_and_apply  # noqa: PLC0415  # --help needs none of it
-    from pyplay.state.plan.file.archive import is_plan_file  # noqa: PLC0415
-
     check_options(params)
     paths = params["playbooks"]
     choices = {name: params[name] for name in _CHOICES}
@@ -65,8 +63,6 @@ def _overrides(context: click.Context) -> dict[str, Any]:
 
     They may change how hosts are reached and what is shown, but never what the saved plan does.
     """
-    from pyplay.state.plan.file.overrides import PASSWORD_OPTIONS  # noqa: PLC0415  # --help needs none of it
-
     own = click.command()(o.shared(APPLY_OPTIONS, o.CONNECTION)(lambda: None)).params
     allowed = _OVERRIDABLE.union(*PASSWORD_OPTIONS) | {parameter.name for parameter in own}
     options: dict[str, Any] = {}

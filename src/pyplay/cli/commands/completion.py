@@ -12,16 +12,23 @@ from __future__ import annotations
 import importlib
 import os
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any, NamedTuple
 
 import click
 
 from pyplay.cli.commands.help import TOPICS
 from pyplay.cli.names import COMMANDS
 from pyplay.cli.options import Command
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+lazy from pyplay.base.config.settings import load_settings
+lazy from pyplay.base.state import state_directory
+lazy from pyplay.commands.doc.files import DocFiles
+lazy from pyplay.history.database import reading
+lazy from pyplay.history.queries import History
+lazy from pyplay.language.playbook.action_table import SHORT_NAMES
+lazy from pyplay.resume import checkpoint_files
+lazy from pyplay.run.opening import open_project
+lazy from pyplay.run.request import Caller, RunRequest
 
 SCRIPTS = {
     "bash": """\
@@ -193,11 +200,6 @@ def _complete_in_list(word: str, all_names: Iterable[str]) -> list[str]:
 
 def _runs(command: str, start: str) -> Iterable[str]:
     """Return the newest runs that `command` can take, and whose ids begin with `start`."""
-    from pyplay.base.state import state_directory  # noqa: PLC0415
-    from pyplay.history.database import reading  # noqa: PLC0415  # only for the ids of runs
-    from pyplay.history.queries import History  # noqa: PLC0415
-    from pyplay.resume import checkpoint_files  # noqa: PLC0415
-
     if command == "resume":
         return [name.partition(".")[0] for name in checkpoint_files.unexpired()]
     with reading(state_directory(os.environ)) as database:
@@ -208,10 +210,6 @@ def _runs(command: str, start: str) -> Iterable[str]:
 
 def _modules(start: str) -> Iterable[str]:
     """Return the built-in and the installed modules. The full names of the former follow once `start` has a dot."""
-    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.commands.doc.files import DocFiles  # noqa: PLC0415  # only for names of modules
-    from pyplay.language.playbook.action_table import SHORT_NAMES  # noqa: PLC0415
-
     directory = os.getcwd()  # noqa: PTH109  # str paths
     installed = DocFiles(load_settings(os.environ, directory), directory).paths("module")
     return [*SHORT_NAMES, *(row.full_name for row in SHORT_NAMES.values() if "." in start), *installed]
@@ -219,9 +217,6 @@ def _modules(start: str) -> Iterable[str]:
 
 def _project(before: Sequence[str]) -> Any:
     """Return a project for the inventory and playbooks typed so far, with warnings suppressed."""
-    from pyplay.run.opening import open_project  # noqa: PLC0415  # only for names of hosts, tags and tasks
-    from pyplay.run.request import Caller, RunRequest  # noqa: PLC0415
-
     sources = [before[index + 1] for index, word in enumerate(before[:-1]) if word in _INVENTORY_OPTIONS]
     files = [word for word in before if word.endswith((".yml", ".yaml")) and word not in sources]
     playbooks = tuple(path for path in files if os.path.isfile(path))  # noqa: PTH113  # str paths

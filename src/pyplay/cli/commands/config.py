@@ -1,27 +1,27 @@
 """`pyplay config`: list settings, show their values and origins, and validate a configuration."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys
+from collections.abc import Mapping, Sequence
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
+lazy import yaml
 
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.source.decoding import to_utf8
 from pyplay.base.source.diagnostic_text import render_text
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.config.plugin_settings import PluginOption
-    from pyplay.base.config.settings import Settings
+lazy from pyplay.base.config.catalogue import Catalogue
+lazy from pyplay.base.config.listing import default_config, describe_settings, dump_settings, format_dump
+lazy from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS, PluginOption
+lazy from pyplay.base.config.settings import Settings, load_settings
+lazy from pyplay.base.config.validation import unknown_in_file, unknown_variables
+lazy from pyplay.commands.doc.plugin_settings import all_plugin_options, plugin_options, unknown_settings
 
 KINDS = (
     *("all", "base", "become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "lookup"),
@@ -75,8 +75,6 @@ def command(**_params: Any) -> None:
 @PLUGINS
 def list_settings(**params: Any) -> int:
     """Describe all settings."""
-    from pyplay.base.config.listing import describe_settings  # noqa: PLC0415  # the tables of settings are long
-
     return _print_data(describe_settings(params["kind"], _plugins(params)), params["form"])
 
 
@@ -85,9 +83,6 @@ def list_settings(**params: Any) -> int:
 @PLUGINS
 def dump(**params: Any) -> int:
     """Show the value and origin of every setting."""
-    from pyplay.base.config.catalogue import Catalogue  # noqa: PLC0415
-    from pyplay.base.config.listing import dump_settings, format_dump  # noqa: PLC0415  # the tables of settings are long
-
     settings = _settings(params)
     if settings.config_file is None and params["verbose"]:
         sys.stdout.write("No config file found; using defaults\n")
@@ -122,8 +117,6 @@ def view(**params: Any) -> int:
 @PLUGINS
 def init(**params: Any) -> int:
     """Print a configuration with every setting at its default."""
-    from pyplay.base.config.listing import default_config  # noqa: PLC0415  # the tables of settings are long
-
     sys.stdout.write(default_config(params["form"], params["kind"], _plugins(params), disabled=params["disabled"]))
     return 0
 
@@ -136,10 +129,6 @@ def validate(**params: Any) -> int:
 
     Checks the configuration file or the environment. The settings of all plugins are accepted.
     """
-    from pyplay.base.config.catalogue import Catalogue  # noqa: PLC0415
-    from pyplay.base.config.validation import unknown_in_file, unknown_variables  # noqa: PLC0415  # keeps start-up fast
-    from pyplay.commands.doc.plugin_settings import unknown_settings  # noqa: PLC0415
-
     settings = _settings(params)
     Catalogue(settings, _environ(params), os.getcwd()).base()  # noqa: PTH109  # raises for invalid values
     if params["form"] == "env":
@@ -159,10 +148,6 @@ def _plugins(params: Mapping[str, Any]) -> Sequence[PluginOption]:
 
     Raises OptionsError for an unknown plugin.
     """
-    from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415
-    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.commands.doc.plugin_settings import all_plugin_options, plugin_options  # noqa: PLC0415  # long tables
-
     if params["kind"] == "base":
         return PLUGIN_OPTIONS
     cwd = str(Path.cwd())
@@ -188,8 +173,6 @@ def _environ(params: Mapping[str, Any]) -> dict[str, str]:
 
 def _settings(params: Mapping[str, Any]) -> Settings:
     """Load the settings and print their warnings. Raises OptionsError."""
-    from pyplay.base.config.settings import load_settings  # noqa: PLC0415  # --help needs no table
-
     settings = load_settings(_environ(params), os.getcwd())  # noqa: PTH109  # str paths
     for warning in settings.warnings:
         click.echo(render_text(warning), err=True)
@@ -200,8 +183,6 @@ def _print_data(value: Any, form: str) -> int:
     if form == "json":
         sys.stdout.write(json.dumps(value, indent=4) + "\n")
     else:
-        import yaml  # noqa: PLC0415  # only needed for YAML
-
         write: Any = yaml.safe_dump
         sys.stdout.write(write(value, sort_keys=False, allow_unicode=True))
     return 0

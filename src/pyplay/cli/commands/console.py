@@ -1,13 +1,14 @@
 """`pyplay console [PATTERN]`: run modules on hosts from a prompt."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
+lazy from pyplay.cli.edge import run_command
+lazy from pyplay.commands.repl.shell import Shell
+lazy from pyplay.run import adhoc, opening
 
 _CONSOLE = (
     o.option("--list-hosts", is_flag=True, help="List the matching hosts and exit."),
@@ -23,10 +24,6 @@ _CONSOLE = (
 @click.argument("pattern", default="all", metavar="[PATTERN]")
 def command(**params: Any) -> int:
     """Run modules on hosts from an interactive prompt."""
-    from pyplay.cli.edge import run_command  # noqa: PLC0415  # --help and --version need none of it
-    from pyplay.commands.repl.shell import Shell  # noqa: PLC0415
-    from pyplay.run import adhoc, opening  # noqa: PLC0415
-
     if params["list_hosts"]:
         project, console = opening.open_quietly(o.request(params), o.caller(params))
         console.write(adhoc.list_hosts(project, params["pattern"]))

@@ -1,19 +1,15 @@
 """`pyplay destroy`: revert everything that a playbook has applied."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import click
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.tools.ledger_options import PRUNE_EXISTING, REVERT_OPTIONS, STACK
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.run.request import RunRequest
+lazy from pyplay.commands.destroy import destroy
+lazy from pyplay.run.request import RunRequest
 
 _PARALLELISM = o.option(
     "--parallelism", type=o.PositiveInt(), metavar="N", help="Maximum concurrent removals; at most one per host."
@@ -40,8 +36,6 @@ def command(**params: Any) -> int:
 
     The resources are read from the ledger. PLAYBOOK only identifies the stack, so the file need not exist.
     """
-    from pyplay.commands.destroy import destroy  # noqa: PLC0415  # --help needs none of it
-
     return destroy(request_of(params), o.caller(params), auto_approve=params["auto_approve"])
 
 

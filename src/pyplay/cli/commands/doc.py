@@ -1,23 +1,21 @@
 """`pyplay doc`: describe keywords, modules, filters, tests and lookups, or print a schema for editors."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import click
 
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Diagnostic
-
+lazy from pyplay.base.config.settings import load_settings
+lazy from pyplay.base.source.diagnostic_text import render_core_form
+lazy from pyplay.commands.doc import builtin, core_json, files, lookup, text
+lazy from pyplay.language.inventory.export import json_text
 
 KINDS = (
     *("module", "keyword", "filter", "test", "lookup", "become", "cache", "callback", "cliconf", "connection"),
@@ -77,9 +75,6 @@ def command(**params: Any) -> int:
 
 def _text(params: Mapping[str, Any]) -> str:
     """Return what the options ask for: the schema, a list, snippets or descriptions."""
-    from pyplay.base.config.settings import load_settings  # noqa: PLC0415  # --help needs none of it
-    from pyplay.commands.doc import builtin, files, lookup, text  # noqa: PLC0415
-
     if params["schema"]:
         return json.dumps(builtin.schema(), indent=2) + "\n"
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
@@ -91,9 +86,6 @@ def _text(params: Mapping[str, Any]) -> str:
     doc_files, kind, names = files.DocFiles(settings, directory, **split), params["kind"], params["names"]
     core_form = o.running_program().is_ansible
     if core_form and params["as_json"] and not params["as_files"]:
-        from pyplay.commands.doc import core_json  # noqa: PLC0415
-        from pyplay.language.inventory.export import json_text  # noqa: PLC0415
-
         if params["as_list"]:
             data = core_json.listing(doc_files, kind, names)
         else:
@@ -118,6 +110,4 @@ def _text(params: Mapping[str, Any]) -> str:
 
 
 def _warn(warning: Diagnostic) -> None:
-    from pyplay.base.source.diagnostic_text import render_core_form  # noqa: PLC0415  # rarely needed
-
     click.echo(render_core_form(warning), err=True)

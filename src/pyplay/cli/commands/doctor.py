@@ -1,22 +1,22 @@
 """`pyplay doctor [PLAYBOOK…]`: find what stands in the way of running a project with pyplay."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterable
 from contextlib import closing
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import json
 
 import click
 
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.cli import options as o
 from pyplay.cli.tools import shared_options
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.base.config.settings import Settings, load_settings
+lazy from pyplay.base.config.validation import unknown_in_file
+lazy from pyplay.cli.tools.step_line import StepLine
+lazy from pyplay.commands.doc.plugin_settings import unknown_settings
+lazy from pyplay.commands.doctor.examine import Scope, examine
 
 
 @click.command(cls=o.Command)
@@ -28,12 +28,6 @@ if TYPE_CHECKING:
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check whether a project can switch to pyplay, without contacting a host."""
-    import json  # noqa: PLC0415  # --help needs none of it
-
-    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.cli.tools.step_line import StepLine  # noqa: PLC0415
-    from pyplay.commands.doctor.examine import Scope, examine  # noqa: PLC0415
-
     with closing(StepLine(load_settings(os.environ, os.getcwd()).progress)) as line:  # noqa: PTH109  # str paths
         scope = Scope(_unknown, line.show, params["portable"])
         findings = examine(o.request({**params, "verbose": 0}), o.caller(params), scope)
@@ -45,7 +39,4 @@ def command(**params: Any) -> int:
 
 
 def _unknown(settings: Settings) -> Iterable[Diagnostic]:
-    from pyplay.base.config.validation import unknown_in_file  # noqa: PLC0415
-    from pyplay.commands.doc.plugin_settings import unknown_settings  # noqa: PLC0415
-
     return unknown_settings(partial(unknown_in_file, settings.config_file), settings) if settings.config_file else ()

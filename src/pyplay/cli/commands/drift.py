@@ -1,8 +1,7 @@
 """`pyplay drift`: show the resources that have changed on their hosts since they were applied."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import click
 
@@ -11,9 +10,12 @@ from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, OF_STACK, WORKSPACE
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
 from pyplay.cli.usage import HintedUsageError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+lazy from pyplay.base.config.settings import WATCHED_BY_DEFAULT
+lazy from pyplay.commands.drift import masked_drift, owners_of_stacks
+lazy from pyplay.language.inventory.patterns import select_names
+lazy from pyplay.run.history_recording.command import CommandRecording
+lazy from pyplay.run.opening import open_quietly
+lazy from pyplay.run.status_notes import of_drift
 
 DRIFT_OPTIONS = (
     *FORMAT,
@@ -61,13 +63,6 @@ def command(**params: Any) -> int:
 
 def report_drift(params: Mapping[str, Any], *, accepts: bool, is_strict: bool = False) -> int:
     """Find and show the drift that a command's options select, and return the exit code."""
-    from pyplay.base.config.settings import WATCHED_BY_DEFAULT  # noqa: PLC0415
-    from pyplay.commands.drift import masked_drift, owners_of_stacks  # noqa: PLC0415  # --help needs none of it
-    from pyplay.language.inventory.patterns import select_names  # noqa: PLC0415
-    from pyplay.run.history_recording.command import CommandRecording  # noqa: PLC0415
-    from pyplay.run.opening import open_quietly  # noqa: PLC0415
-    from pyplay.run.status_notes import of_drift  # noqa: PLC0415
-
     output_format = format_of(params)
     accepted = params["accepted_paths"] if accepts else None
     project, console = open_quietly(o.request(params), o.caller(params))

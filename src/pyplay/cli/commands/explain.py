@@ -1,13 +1,14 @@
 """`pyplay explain HOST VARIABLE [PLAYBOOK…]`: show where a variable's value comes from."""
 
-from __future__ import annotations
-
 from typing import Any
+lazy import json
 
 import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools import shared_options
+lazy from pyplay.commands.explain.text import as_text
+lazy from pyplay.commands.explain.walk import explain
 
 _EXPLAIN = (
     o.option("--playbook-dir", metavar="DIRECTORY", help="Without a playbook: also read this directory's group_vars."),
@@ -23,11 +24,6 @@ _EXPLAIN = (
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Show a variable's value on a host, and every definition of it."""
-    import json  # noqa: PLC0415  # --help needs none of it
-
-    from pyplay.commands.explain.text import as_text  # noqa: PLC0415
-    from pyplay.commands.explain.walk import explain  # noqa: PLC0415
-
     found = explain(o.request(params), o.caller(params), params["host"], params["variable"], reveal=params["reveal"])
     click.echo(
         json.dumps(shared_options.versioned(found), indent=2) + "\n" if params["as_json"] else as_text(found), nl=False

@@ -4,13 +4,12 @@ Some output lines are parsed by community.general's `ansible_galaxy_install`, an
 keep their form. Source: `ansible-galaxy --help`, and the output observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import tempfile
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 import yaml
@@ -22,6 +21,7 @@ from pyplay.cli.tools.install_options import FORCE, current_environment, operati
 from pyplay.galaxy import installed
 from pyplay.galaxy.collections import CollectionSelector
 from pyplay.galaxy.errors import ContentError, UnknownCollectionError
+from pyplay.galaxy.lock import LockEntry
 from pyplay.galaxy.metadata import read_collection
 from pyplay.galaxy.names import ContentKind, Requirement
 from pyplay.galaxy.ownership import check_download_list
@@ -29,11 +29,6 @@ from pyplay.galaxy.pack import pack_collection
 from pyplay.galaxy.requirements import parse_collection, parse_role, read_requirements, validate_requirement
 from pyplay.galaxy.resolve import ConflictError
 from pyplay.galaxy.skeleton import ROLE_TYPES, new_collection, new_role
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.galaxy.lock import LockEntry
 
 _SERVER = (
     o.option("-s", "--server", metavar="URL", help="Use only this Galaxy server."),

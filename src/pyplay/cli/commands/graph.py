@@ -1,7 +1,5 @@
 """`pyplay graph`: show the dependencies between the tasks of each play."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click
@@ -11,6 +9,7 @@ from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.report_options import format_of
+lazy from pyplay.cli.tools.graph_view import show_graphs
 
 GRAPH_OPTIONS = (
     o.option("--host", metavar="HOST", help="Show only this host's graphs."),
@@ -29,8 +28,6 @@ GRAPH_OPTIONS = (
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Show the dependencies between the tasks of each play. No host is contacted."""
-    from pyplay.cli.tools.graph_view import show_graphs  # noqa: PLC0415  # --help needs none of it
-
     if not params["playbooks"] and not params["plan"]:
         raise click.UsageError("name a playbook, or a saved plan with --plan")
     form = format_of(params, "text" if params["audit"] else "dot")

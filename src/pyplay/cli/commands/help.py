@@ -1,7 +1,5 @@
 """`pyplay help [COMMAND|TOPIC]`: show help for a command or topic, or with `--man` a man page."""
 
-from __future__ import annotations
-
 import importlib
 import sys
 

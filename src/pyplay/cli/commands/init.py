@@ -1,7 +1,5 @@
 """`pyplay init DIRECTORY`: write a small project that runs at once."""
 
-from __future__ import annotations
-
 import shlex
 from pathlib import Path
 from typing import Any
@@ -10,6 +8,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
+lazy from pyplay.galaxy.starter import FILES, new_project
 
 
 @click.command(cls=o.Command)
@@ -21,8 +20,6 @@ def command(directory: str, **_params: Any) -> int:
 
     Its tasks run on this machine, and change nothing outside DIRECTORY. Existing files are never replaced.
     """
-    from pyplay.galaxy.starter import FILES, new_project  # noqa: PLC0415  # --help needs none of it
-
     if not directory:
         raise click.UsageError("DIRECTORY is empty; write . for the current directory")
     path = Path(directory)

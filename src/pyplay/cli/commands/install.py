@@ -1,7 +1,5 @@
 """`pyplay install`: install roles and collections from Galaxy servers, git, archives and directories."""
 
-from __future__ import annotations
-
 import json
 import sys
 from dataclasses import asdict

@@ -1,10 +1,8 @@
 """`pyplay inventory`: show the contents of the inventory."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -12,9 +10,10 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-
-if TYPE_CHECKING:
-    from pyplay.run.project import Project
+lazy from pyplay.language.inventory import show
+lazy from pyplay.run.inventory_view import view_of
+lazy from pyplay.run.opening import open_project
+lazy from pyplay.run.project import Project
 
 OUTPUT_OPTIONS = (
     o.option("--list", "as_list", is_flag=True, help="Print all hosts and groups as JSON."),
@@ -37,8 +36,6 @@ OUTPUT_OPTIONS = (
 @click.argument("group", required=False, metavar="[GROUP]")
 def command(**params: Any) -> int:
     """Show hosts, groups and variables of an inventory."""
-    from pyplay.run.opening import open_project  # noqa: PLC0415  # --help and --version need none of it
-
     actions = [name for name in ("as_list", "host", "graph") if params[name]]
     if len(actions) != 1:
         raise OptionsError.of("no-action", "specify one of --list, --host NAME or --graph")
@@ -57,9 +54,6 @@ def command(**params: Any) -> int:
 
 
 def _format_inventory(project: Project, params: dict[str, Any]) -> str:
-    from pyplay.language.inventory import show  # noqa: PLC0415  # keeps start-up fast
-    from pyplay.run.inventory_view import view_of  # noqa: PLC0415
-
     view, reveal = view_of(project, export=params["export"]), params["reveal"]
     if params["graph"]:
         return show.graph_text(view, params["group"], show_vars=params["show_vars"]) + "\n"

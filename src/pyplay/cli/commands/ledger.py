@@ -3,19 +3,18 @@
 `ledger/model.py` explains the terms used here, such as entry, claim, stack, intent and workspace.
 """
 
-from __future__ import annotations
-
 import functools
 import json
 import os
 import shutil
 import sys
 import tempfile
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from contextlib import closing, contextmanager
 from datetime import datetime
 from itertools import chain
 from pathlib import Path
-from typing import IO, TYPE_CHECKING, Any
+from typing import IO, Any
 
 import click
 import yaml
@@ -29,25 +28,25 @@ from pyplay.history.queries import Document, with_run_keys
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.kinds.run import holders_of_running, read_runs
 from pyplay.ledger.locks import describe, is_dead
+from pyplay.ledger.model import LedgerEntry
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.shown import details_of, in_words, summary_of
 from pyplay.ledger.store import dump
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import one_line
 from pyplay.run.history_recording.command import record_findings
 from pyplay.run.opening import open_quietly
+from pyplay.run.project import Project
 from pyplay.run.request import REQUEST_FIELDS
 from pyplay.run.status_notes import of_moves
 from pyplay.state.recording.controller.opening import check_workspace, open_ledger
 from pyplay.state.recording.edit import editing
+lazy from pyplay.commands.plan_and_apply import import_existing
+lazy from pyplay.state.recording.edit.importing import skipped_note
+lazy from pyplay.state.recording.edit.purge import purge
+lazy from pyplay.state.recording.edit.rekey import rekey
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-
-    Subcommand = Callable[..., int | None]
+type Subcommand = Callable[..., int | None]
 
 _YAML_WIDTH, _YAML_OVERRUN = 120, 20
 _JSON = shared_options.TEXT_OR_JSON
@@ -270,8 +269,6 @@ def rekey_workspace(project: Project, ledger: Ledger, *, new_key_file: str) -> N
     Run this with the current key, which the workspace then no longer accepts. No data is lost. If the command is
     interrupted, run it again.
     """
-    from pyplay.state.recording.edit.rekey import rekey  # noqa: PLC0415  # the other subcommands do not need it
-
     for line in rekey(project, ledger, Path(os.path.expanduser(new_key_file))):  # noqa: PTH111  # never raises
         _print_line(line)
 
@@ -294,8 +291,6 @@ def purge_history(
     Without a RUN, this deletes all undo data, and all revisions but the newest of each stack. It also deletes what
     remains of replaced machines, and of stacks that were destroyed or forgotten.
     """
-    from pyplay.state.recording.edit.purge import purge  # noqa: PLC0415  # the other subcommands do not need it
-
     if names and keep:
         raise click.UsageError("specify either the runs to purge or --keep")
     return purge(project, ledger, names, keep or 0, auto_approve=auto_approve, show=_print_line)
@@ -354,9 +349,6 @@ def unlock(_project: Project, ledger: Ledger, *, holder_id: str | None) -> None:
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def import_resources(**params: Any) -> int:
     """Add existing resources that the playbooks declare to the ledger."""
-    from pyplay.commands.plan_and_apply import import_existing  # noqa: PLC0415  # the other subcommands run no task
-    from pyplay.state.recording.edit.importing import skipped_note  # noqa: PLC0415
-
     plan, entries = import_existing(o.request(params), o.caller(params), patterns=params["only"], own=params["own"])
     _print_entries("Imported", entries)
     _print_line(f"{len(entries)} imported.{skipped_note(plan)}")

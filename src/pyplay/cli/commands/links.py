@@ -1,7 +1,5 @@
 """`pyplay links DIRECTORY`: create symlinks to pyplay with the names of Ansible's programs."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

@@ -1,10 +1,9 @@
 """`pyplay mirror`: build, verify and serve a static mirror of roles, collections and Terraform providers."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlsplit
 
 import click
@@ -20,16 +19,12 @@ from pyplay.cli.tools.install_options import (
     read_sets,
 )
 from pyplay.galaxy.errors import ContentError
+from pyplay.galaxy.mirror.address import ProviderAddress
 from pyplay.galaxy.mirror.content import ContentMirror
 from pyplay.galaxy.mirror.layout import CONTENT, MirrorLayout, find_zips, verified_archives
 from pyplay.galaxy.mirror.network import base_url
 from pyplay.galaxy.mirror.nginx import DEFAULT_PREFIX, write_snippet
 from pyplay.galaxy.mirror.serve import MirrorHttpServer, make_tls_context
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.galaxy.mirror.address import ProviderAddress
 
 _BASE_URL = re.compile(r"https://[^/]+[A-Za-z0-9._~/-]*")
 _REQUIREMENTS_HELP = "A file with roles, collections and providers, or a .terraform.lock.hcl; repeatable."

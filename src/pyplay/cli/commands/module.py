@@ -1,7 +1,5 @@
 """`pyplay module run|pack`: let module authors run a module locally or pack it into a standalone file."""
 
-from __future__ import annotations
-
 import json
 import sys
 from typing import Any
@@ -11,6 +9,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools import shared_options
+lazy from pyplay.run.single_module import pack_module, run_module
 
 SEARCH_OPTIONS = (
     o.option(
@@ -45,8 +44,6 @@ def run(**params: Any) -> int:
 
     Templates in the arguments are not rendered.
     """
-    from pyplay.run.single_module import run_module  # noqa: PLC0415  # --help needs none of it
-
     result = run_module(params["module"], o.request(params), params["interpreter"])
     sys.stdout.write(json.dumps(result, indent=4, ensure_ascii=False) + "\n")
     return 2 if result.get("failed") else 0
@@ -62,8 +59,6 @@ def pack(**params: Any) -> int:
     The packed module reads its arguments from standard input, or from a file named on its command line. The format is
     {"ANSIBLE_MODULE_ARGS": {"option": "value"}}.
     """
-    from pyplay.run.single_module import pack_module  # noqa: PLC0415  # --help needs none of it
-
     path = pack_module(params["module"], o.request(params), params["output"])
     sys.stdout.write(f"{path}\n")
     return 0

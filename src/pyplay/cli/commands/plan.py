@@ -1,9 +1,8 @@
 """`pyplay plan`: show what a run would change."""
 
-from __future__ import annotations
-
 import shlex
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import click
 
@@ -13,10 +12,8 @@ from pyplay.cli.commands.playbook import PLAYBOOK, TAGS
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import PRUNE, STACK, WORKSPACE
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, refuse_other_options, show
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
+lazy from pyplay.cli.commands import destroy, drift
+lazy from pyplay.commands import plan_and_apply
 
 LEDGER = (
     *STACK,
@@ -85,18 +82,12 @@ _REFUSED_OPTIONS = {
 @click.argument("playbooks", nargs=-1, metavar="PLAYBOOK...")
 def command(**params: Any) -> int:
     """Show what a run would change, and change nothing."""
-    from pyplay.commands import plan_and_apply  # noqa: PLC0415  # --help needs none of it
-
     check_options(params)
     path, output_format = params["output"], format_of(params)
     if params["refresh_only"]:
-        from pyplay.cli.commands import drift  # noqa: PLC0415
-
         refuse_other_options("--refresh-only", {each.name for each in drift.command.params})
         return drift.report_drift({**params, "exit_code": True}, accepts=False)
     if params["destroy"]:
-        from pyplay.cli.commands import destroy  # noqa: PLC0415
-
         own = {"output", "output_format", "as_json", "no_diff", "exit_code"}
         refuse_other_options("--destroy", {*own, *(each.name for each in destroy.command.params)})
         run = destroy.request_of(params)

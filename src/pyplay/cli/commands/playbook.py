@@ -1,7 +1,5 @@
 """`pyplay [-i INVENTORY] PLAYBOOK…`: run playbooks, list their hosts, tasks or tags, or check their syntax."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click
@@ -9,6 +7,8 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.names import GROUPS
+lazy from pyplay.cli.tools.listing import print_listing
+lazy from pyplay.commands.regular_run import run
 
 TAGS = (
     o.option("-t", "--tags", multiple=True, metavar="TAGS", help="Run only plays and tasks with these tags."),
@@ -60,9 +60,5 @@ Run `pyplay help` for a summary of each command.
 def command(**params: Any) -> int:
     """Run playbooks written for Ansible."""
     if any(params[name] for name in ("list_hosts", "list_tasks", "list_tags", "syntax_check")):
-        from pyplay.cli.tools.listing import print_listing  # noqa: PLC0415  # only needed for listings
-
         return print_listing(params)
-    from pyplay.commands.regular_run import run  # noqa: PLC0415  # --help and --version need none of it
-
     return run(o.request(params), o.caller(params))

@@ -3,11 +3,10 @@
 `pyplay.playset` implements the subcommands and explains their terms.
 """
 
-from __future__ import annotations
-
 # ruff: noqa: PLC0415  # help and completion import this module, and need nothing of playsets
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import click
 
@@ -16,11 +15,14 @@ from pyplay.cli import options as o
 from pyplay.cli.options import PositiveInt, option
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import WORKSPACE
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.playset.project import Project
+lazy from pyplay.base.source.diagnostic_text import escape
+lazy from pyplay.base.source.yaml import read_text
+lazy from pyplay.cli.tools import playset_output
+lazy from pyplay.playset import steering
+lazy from pyplay.playset.argo.convert import convert
+lazy from pyplay.playset.definition.schema import json_schema
+lazy from pyplay.playset.project import PlaysetRequest, Project
+lazy from pyplay.playset.sync import requests, syncer
 
 FILE = (
     click.argument("file", default="playset.yml"),
@@ -53,8 +55,6 @@ WINDOWS = (option("--ignore-windows", is_flag=True, help="Ignore the playset's s
 
 def open_project(params: Mapping[str, Any], *, adopts: bool = False) -> Project:
     """Return the playsets that a command's options select. Raises AuthorError."""
-    from pyplay.playset.project import PlaysetRequest, Project
-
     return Project(PlaysetRequest.of(params), o.caller(params), adopts=adopts)
 
 
@@ -67,8 +67,6 @@ def command() -> None:
 @o.shared(FILE, APP, JSON, SOURCES)
 def render(**params: Any) -> int:
     """Show the applications that the playset generates."""
-    from pyplay.cli.tools import playset_output
-
     with open_project(params) as project:
         return playset_output.render(project)
 
@@ -78,8 +76,6 @@ def render(**params: Any) -> int:
 @o.shared(FILE, APP, JSON, SOURCES, HOSTS)
 def plan(**params: Any) -> int:
     """Show what a sync would do to applications and hosts."""
-    from pyplay.cli.tools import playset_output
-
     with open_project(params) as project:
         return playset_output.plan(project, probe=True, exit_code=params["exit_code"])
 
@@ -91,9 +87,7 @@ def plan(**params: Any) -> int:
 @o.shared(FILE, APP, JSON, CHECK, WINDOWS, SOURCES, HOSTS)
 def sync(**params: Any) -> int:
     """Create, update and remove applications, and plan and apply them."""
-    from pyplay.cli.tools import playset_output
     from pyplay.playset.definition import parse, schema
-    from pyplay.playset.sync import requests, syncer
 
     interval = params["interval"] or "3m"
     if params["interval"] and not (params["watch"] and schema.PERIOD.test(interval)):
@@ -116,8 +110,6 @@ def sync(**params: Any) -> int:
 @o.shared(FILE, JSON, SOURCES)
 def status(**params: Any) -> int:
     """Show the deployed revisions, newer changes, and why applications are waiting."""
-    from pyplay.cli.tools import playset_output
-
     with open_project(params) as project:
         return playset_output.status(project, watch=params["watch"], no_refresh=params["no_refresh"])
 
@@ -126,8 +118,6 @@ def status(**params: Any) -> int:
 @o.shared(FILE, APP, CHECK, SOURCES)
 def adopt(**params: Any) -> int:
     """Take over generated applications from another playset or from a stack that no playset manages."""
-    from pyplay.playset import steering
-
     with open_project(params, adopts=True) as project:
         return steering.adopt(project, dry_run=params["dry_run"])
 
@@ -142,8 +132,6 @@ def adopt(**params: Any) -> int:
 @o.shared(FILE, APP, CHECK, WINDOWS, SOURCES, HOSTS)
 def delete(**params: Any) -> int:
     """Remove applications from the ledger. By default their hosts are left alone."""
-    from pyplay.playset import steering
-
     with open_project(params) as project:
         return steering.delete(project, **{name: params[name] for name in ("cascade", "dry_run", "auto_approve")})
 
@@ -164,8 +152,6 @@ def _add_order(verb: str, options: Any, text: str) -> None:
     @command.command(verb, help=text)
     @o.shared(FILE, options, CHECK)
     def order(**params: Any) -> int:
-        from pyplay.playset import steering
-
         with open_project(params) as project:
             return steering.give_order(project, verb, prune=params.get("prune", False), dry_run=params["dry_run"])
 
@@ -178,8 +164,6 @@ for _row in _ORDERS:
 @o.shared(FILE, APP, JSON)
 def history(**params: Any) -> int:
     """List the revisions that each application had, and their outcomes."""
-    from pyplay.cli.tools import playset_output
-
     with open_project(params) as project:
         return playset_output.history(project)
 
@@ -187,8 +171,6 @@ def history(**params: Any) -> int:
 @command.command()
 def schema() -> int:
     """Print the JSON Schema of playset files, for editors."""
-    from pyplay.playset.definition.schema import json_schema
-
     click.echo(json.dumps(json_schema(), indent=2))
     return 0
 
@@ -197,9 +179,5 @@ def schema() -> int:
 @click.argument("file")
 def from_argo(file: str) -> int:
     """Print the playsets for Argo CD ApplicationSets, and list what cannot be converted."""
-    from pyplay.base.source.diagnostic_text import escape
-    from pyplay.base.source.yaml import read_text
-    from pyplay.playset.argo.convert import convert
-
     click.echo(escape(convert(read_text(inputs.named_by_user(file))[0], file)), nl=False)
     return 0

@@ -1,8 +1,6 @@
 """`pyplay pull -U URL [PLAYBOOK…]`: check a repository out, and run a playbook from it on this machine."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -10,9 +8,11 @@ from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.commands.playbook import TAGS
-
-if TYPE_CHECKING:
-    from pyplay.run.request import Caller, RunRequest
+lazy from pyplay.cli.tools.listing import print_listing
+lazy from pyplay.commands.pull.checkout import Repository
+lazy from pyplay.commands.pull.flow import PullRequest, pull
+lazy from pyplay.commands.regular_run import run
+lazy from pyplay.run.request import Caller, RunRequest
 
 _PULL = (
     o.option("-U", "--url", metavar="URL", help="The repository."),
@@ -54,10 +54,6 @@ _PULL = (
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Check out a repository, and run a playbook from it on this machine."""
-    from pyplay.commands.pull.checkout import Repository  # noqa: PLC0415
-    from pyplay.commands.pull.flow import PullRequest, pull  # noqa: PLC0415
-    from pyplay.commands.regular_run import run  # noqa: PLC0415  # --help and --version need none of it
-
     if not params["url"]:
         raise OptionsError.of("pull-url", "URL for repository not specified", help="pass it with -U")
     request = PullRequest(
@@ -69,6 +65,4 @@ def command(**params: Any) -> int:
 
 
 def _list_hosts(request: RunRequest, _caller: Caller) -> int:
-    from pyplay.cli.tools.listing import print_listing  # noqa: PLC0415  # only needed for listings
-
     return print_listing({**request.options(), "list_hosts": True, "list_tasks": False, "syntax_check": False})

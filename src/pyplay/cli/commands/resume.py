@@ -1,10 +1,9 @@
 """`pyplay resume [RUN]`: continue a run that has stopped."""
 
-from __future__ import annotations
-
 import json
 import sys
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import click
 
@@ -12,9 +11,11 @@ from pyplay.base.wrapping import wrap_for
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import RESUMABLE
 from pyplay.cli.tools import shared_options
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
+lazy from pyplay.commands.resumed_run import ResumeRequest, resume
+lazy from pyplay.history.queries import with_run_keys
+lazy from pyplay.report.shown import printable, some_of
+lazy from pyplay.resume.checkpoint import discard
+lazy from pyplay.resume.stopped_runs import describe, describe_all, find
 
 _OPTIONS = (
     o.option("--from", "start", metavar="TASK", help="Restart at this earlier task, on the hosts that reached it."),
@@ -52,8 +53,6 @@ def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> in
         if given - {"run", "check", "auto_approve"}:
             raise click.UsageError("--discard can be combined only with RUN and --check")
         return _discard(params["run"], is_check=params["check"])
-    from pyplay.commands.resumed_run import ResumeRequest, resume  # noqa: PLC0415  # --help needs none of it
-
     request = ResumeRequest(
         **{name: params[name] for name in ("run", "start", "limit", "done")},
         is_check=params["check"],
@@ -64,9 +63,6 @@ def command(*, as_list: bool, as_json: bool, discard: bool, **params: Any) -> in
 
 
 def _list(*, as_json: bool) -> int:
-    from pyplay.history.queries import with_run_keys  # noqa: PLC0415  # --help needs none of it
-    from pyplay.resume.stopped_runs import describe_all  # noqa: PLC0415
-
     runs = describe_all()
     if as_json:
         click.echo(json.dumps(shared_options.versioned(with_run_keys(runs)), indent=2))
@@ -78,9 +74,6 @@ def _list(*, as_json: bool) -> int:
 
 
 def _discard(run: str | None, *, is_check: bool) -> int:
-    from pyplay.resume.checkpoint import discard  # noqa: PLC0415  # --help needs none of it
-    from pyplay.resume.stopped_runs import describe, find  # noqa: PLC0415
-
     path = find(run)
     text = _text_of(describe(path))
     if not is_check:
@@ -91,8 +84,6 @@ def _discard(run: str | None, *, is_check: bool) -> int:
 
 def _text_of(run: Mapping[str, Any]) -> str:
     """Return the lines for a run as `describe` has it."""
-    from pyplay.report.shown import printable, some_of  # noqa: PLC0415  # --help needs none of it
-
     places: dict[str, list[str]] = {}
     for host, place in run["hosts"].items():
         places.setdefault(place, []).append(host)

@@ -1,7 +1,5 @@
 """`pyplay rollback`: take back the newest release."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click
@@ -10,6 +8,7 @@ from click.core import ParameterSource
 from pyplay.cli import options as o
 from pyplay.cli.tools import shared_options
 from pyplay.cli.tools.ledger_options import LOCK, LOCKOUT, WORKSPACE
+lazy from pyplay.commands.rollback import rollback
 
 _OPTIONS = (
     shared_options.auto_approve(),
@@ -30,8 +29,6 @@ def command(*, run: str | None, **params: Any) -> int:
     RUN is the apply to return to: its id, the start or end of that, or its git commit. The files and options of the
     earlier revision come from the ledger, so the checkout is neither needed nor changed.
     """
-    from pyplay.commands.rollback import rollback  # noqa: PLC0415  # --help needs none of it
-
     source_of = click.get_current_context().get_parameter_source
     given = {name: value for name, value in params.items() if source_of(name) is ParameterSource.COMMANDLINE}
     return rollback(run, given, o.caller(params), auto_approve=params["auto_approve"])

@@ -1,18 +1,18 @@
 """`pyplay runs`: look into the history of runs."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys
+from collections.abc import Callable, Generator, Iterable, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.state import state_directory
 from pyplay.base.wrapping import wrap, wrap_for
 from pyplay.cli import options as o
@@ -26,11 +26,9 @@ from pyplay.history.queries import Document, History, RunFilter
 from pyplay.history.schema import OUTCOMES
 from pyplay.history.sharing import Sharing, reading_shared
 from pyplay.resume import checkpoint_files
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.cli.commands import ledger
+lazy from pyplay.commands.revision_files import file_lines, revision_files
+lazy from pyplay.history.page import report_page
 
 _JSON = o.shared(shared_options.TEXT_OR_JSON)
 _DIFFS = o.option("-D", "--diff", "diffs", is_flag=True, help="Include the diffs that the run printed.")
@@ -166,9 +164,6 @@ def show(*, run: str, diffs: bool, files: bool, as_json: bool, **params: Any) ->
     if not files:
         _write(_details(run, diffs=diffs), lambda document: text.show_lines(document, painted), as_json=as_json)
         return
-    from pyplay.cli.commands import ledger  # noqa: PLC0415  # only this option opens a project
-    from pyplay.commands.revision_files import file_lines, revision_files  # noqa: PLC0415
-
     with ledger.opened(params) as (_, opened):
         _write(revision_files(opened, run), file_lines, as_json=as_json)
 
@@ -200,8 +195,6 @@ def changes(*, path: str | None, as_json: bool, count: int | None, **wanted: Any
 @_subcommand("report", _RUN, shared_options.output("The file to write.", required=True), _DIFFS)
 def report(*, run: str, output: str, diffs: bool) -> None:
     """Write a report of a run as a self-contained HTML page."""
-    from pyplay.history.page import report_page  # noqa: PLC0415  # only this command needs it
-
     details = _details(run, diffs=diffs)
     write_out(output, report_page(details), is_private=True)  # it holds output that the history keeps encrypted
     if output != "-":
@@ -211,8 +204,6 @@ def report(*, run: str, output: str, diffs: bool) -> None:
 @_subcommand("applied", _JSON, *OF_STACK, *WORKSPACE, *o.VAULT)
 def applied(*, as_json: bool, **params: Any) -> None:
     """List the runs in this project's ledger, oldest first. `pyplay undo` accepts these runs."""
-    from pyplay.cli.commands import ledger  # noqa: PLC0415  # only this command opens a project
-
     with ledger.opened(params) as (project, opened):
         _write(ledger.applied_runs(project, opened), lambda runs: map(ledger.run_line, runs), as_json=as_json)
 

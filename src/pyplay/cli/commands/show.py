@@ -1,7 +1,5 @@
 """`pyplay show`: show a saved plan."""
 
-from __future__ import annotations
-
 import os
 from typing import Any
 
@@ -9,6 +7,12 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import load_settings
+lazy from pyplay.base.user_key import find_key
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.run.console import Console
+lazy from pyplay.state.plan.file.plan_file import read_document
 
 
 @click.command(cls=o.Command)
@@ -16,13 +20,6 @@ from pyplay.cli.tools.report_options import FORMAT, NO_DIFF, format_of, show
 @click.argument("path", metavar="PLAN")
 def command(*, path: str, verbose: int, **params: Any) -> int:
     """Show a saved plan."""
-    from pyplay.base.config.options import RunOptions  # noqa: PLC0415
-    from pyplay.base.config.settings import load_settings  # noqa: PLC0415
-    from pyplay.base.user_key import find_key  # noqa: PLC0415
-    from pyplay.language.templating.secrets import SecretTexts  # noqa: PLC0415
-    from pyplay.run.console import Console  # noqa: PLC0415
-    from pyplay.state.plan.file.plan_file import read_document  # noqa: PLC0415
-
     document = read_document(path, find_key(os.environ), shows_private=params["diff"])
     settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # str paths
     console = Console(settings, RunOptions(verbosity=verbose), SecretTexts())

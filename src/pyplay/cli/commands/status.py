@@ -1,7 +1,5 @@
 """`pyplay status`: how each host of an inventory stands, according to the history."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 
@@ -17,6 +15,10 @@ from pyplay.history.row_states import PROBLEMS, STATES, Document
 from pyplay.history.status import StatusFilter
 from pyplay.history.text import terminal_width
 from pyplay.report.shown import one_line
+lazy from pyplay.commands.status import add_locks, shared_applies
+lazy from pyplay.history.page import fleet_page
+lazy from pyplay.run.fleet import retire, status_of
+lazy from pyplay.run.opening import open_quietly
 
 _OPTIONS = (
     o.option(
@@ -54,10 +56,6 @@ def command(*, as_json: bool, output: str, exit_code: bool, retires: bool, **par
     The status comes from the history of runs and a shared ledger; no host is contacted. If an inventory source or the
     shared history cannot be read, the command shows a partial status and exits with 1.
     """
-    from pyplay.commands.status import add_locks, shared_applies  # noqa: PLC0415  # --help needs none of it
-    from pyplay.run.fleet import retire, status_of  # noqa: PLC0415
-    from pyplay.run.opening import open_quietly  # noqa: PLC0415
-
     form = params["output_format"]
     if as_json and form not in (None, "json"):
         raise click.UsageError(f"--json cannot be used with --format {form}")
@@ -93,8 +91,6 @@ def command(*, as_json: bool, output: str, exit_code: bool, retires: bool, **par
 
 def _text(status: Document, form: str | None, *, is_coloured: bool) -> str:
     if form == "html":
-        from pyplay.history.page import fleet_page  # noqa: PLC0415  # only this format needs it
-
         return fleet_page(status)
     if form == "json":
         lines = [json.dumps(status, indent=2)]

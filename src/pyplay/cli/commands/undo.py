@@ -1,13 +1,12 @@
 """`pyplay undo`: revert the changes of one recorded run."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools.ledger_options import REVERT_OPTIONS
+lazy from pyplay.commands.undo import undo
 
 
 @click.command(cls=o.Command)
@@ -35,8 +34,6 @@ def command(**params: Any) -> int:
     pruned or destroyed are restored. Handlers are read from PLAYBOOK, which defaults to the playbook of the run's
     stack.
     """
-    from pyplay.commands.undo import undo  # noqa: PLC0415  # --help needs none of it
-
     return undo(
         params["run"],
         o.request(params),

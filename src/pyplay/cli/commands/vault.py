@@ -1,17 +1,17 @@
 """`pyplay vault`: create, edit, view, encrypt, decrypt and rekey encrypted files; encrypt single values."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import sys
+from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from pyplay.base.config.settings import load_settings
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import vault_files as files
 from pyplay.base.source.diagnostic_text import render_text
 from pyplay.base.source.vault import VaultSecret, VaultSecrets, encrypt
@@ -20,11 +20,6 @@ from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.run.passwords import ask_hidden, vault_secrets
 from pyplay.run.request import RunRequest
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
 
 INDENT = " " * 10
 ENCRYPT_ID = (

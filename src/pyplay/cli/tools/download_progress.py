@@ -1,21 +1,15 @@
 """The live view of `install` and `mirror`: one row for each download."""
 
-from __future__ import annotations
-
 import sys
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from pyplay.cli.options import running_program
 from pyplay.galaxy.network.watcher import DownloadReporter
 from pyplay.report.live.rows import Row, format_duration, format_transfer
 from pyplay.run.console import is_watched
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.report.live.screen import Screen
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.report.live.screen import Screen, screen_of
 
 
 class DownloadView(DownloadReporter):
@@ -70,7 +64,5 @@ def make_download_reporter(print_line: Callable[[str], None], settings: Settings
     """Return the download reporter: the live view on a terminal, otherwise one line per download."""
     if not is_watched(sys.stderr, settings.progress):
         return DownloadReporter(print_line)
-    from pyplay.report.live.screen import screen_of  # noqa: PLC0415  # only on a terminal
-
     screen = screen_of(sys.stderr, coloured=settings.force_color or not settings.nocolor)
     return DownloadView(print_line, screen, brief=running_program().is_ansible)

@@ -4,27 +4,23 @@ The analysis of the plays' task dependencies yields the graphs, which are conver
 Every output format is rendered from that document.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.cli import options as o
 from pyplay.report.shown import printable
+from pyplay.run.console import Console
 from pyplay.run.dependencies import analyses_of
 from pyplay.run.opening import open_quietly
+from pyplay.run.project import Project
 from pyplay.scheduler.graph.document import document_of
 from pyplay.scheduler.graph.formats import format_document
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.plan.render.pictures import pictures
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Plan
+lazy from pyplay.commands import plan_and_apply
 
 _OPTIONS_FIXED_BY_PLAN = (
     "inventory",
@@ -42,8 +38,6 @@ def show_graphs(params: Mapping[str, Any]) -> int:
     """Write the graphs that `params` ask for, and return the exit code. Raises AuthorError."""
     if not params["plan"]:
         return _print_graphs(*open_quietly(o.request(params), o.caller(params)), params, None)
-    from pyplay.commands import plan_and_apply  # noqa: PLC0415  # slow, and only needed for --plan
-
     proposal = plan_and_apply.restore(params["plan"])
     for name in _OPTIONS_FIXED_BY_PLAN:
         if params[name] and params[name] != proposal.options.get(name):

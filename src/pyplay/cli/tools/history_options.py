@@ -1,7 +1,5 @@
 """What `pyplay runs` and `pyplay status` share: options that take a time, colours, and writing to a file."""
 
-from __future__ import annotations
-
 import sys
 
 import click

@@ -1,15 +1,15 @@
 """The options and output that `pyplay install`, `galaxy` and `mirror` share."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Mapping, Sequence
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.diagnostic_text import escape, render_text
 from pyplay.cli import options as o
 from pyplay.cli.tools.download_progress import make_download_reporter
@@ -17,11 +17,6 @@ from pyplay.galaxy.context import InstallOptions
 from pyplay.galaxy.environment import InstallEnvironment
 from pyplay.galaxy.operations import Operations
 from pyplay.galaxy.requirement_sets import RequirementSet, read_requirement_sets
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
 
 UPGRADE = o.option(
     "-U",

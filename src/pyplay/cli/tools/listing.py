@@ -1,20 +1,16 @@
 """The text of --list-hosts, --list-tasks, --list-tags and --syntax-check."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from pyplay.cli import options as o
 from pyplay.commands.loading import load
 from pyplay.run.opening import open_project
+from pyplay.run.project import Project
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.listing import as_text, check_plays, list_plays
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.run.project import Project
-    from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.run.checks import static
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 
 def print_listing(params: Mapping[str, Any]) -> int:
@@ -33,8 +29,6 @@ def _lines(project: Project, params: Mapping[str, Any], plays: Sequence[LoadedPl
     all_plays = [play for _, playbook_plays in plays for play in playbook_plays]
     variables = LazyVariables(project, all_plays)
     if params["syntax_check"]:
-        from pyplay.run.checks import static  # noqa: PLC0415  # slow, and only needed for --syntax-check
-
         static.check_syntax(project, all_plays, variables)
     else:
         check_plays(all_plays, variables)

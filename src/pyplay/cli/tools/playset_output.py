@@ -3,19 +3,19 @@
 The docstring of `pyplay.playset` explains the terms, such as reconcile, sync and member.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Sequence
+from typing import Any
 
 import click
 import yaml
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.cli.tools.shared_options import versioned
+from pyplay.playset.definition.model import Playset
 from pyplay.playset.documents import (
     application_document,
     changes_document,
@@ -25,18 +25,12 @@ from pyplay.playset.documents import (
     unknown_changes_document,
 )
 from pyplay.playset.errors import summary
-from pyplay.playset.preview import pending_work
+from pyplay.playset.preview import Destroy, pending_work
 from pyplay.playset.sync.jobs import application_directory
 from pyplay.playset.text import Line, history_lines, reconcile_lines, status_lines
 from pyplay.state.plan.render.plan_text import PlanText, pluralize
 from pyplay.state.recording.controller.opening import check_workspace
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.preview import Destroy
-    from pyplay.playset.project import Project
+lazy from pyplay.playset.project import Project
 
 _NOT_REFRESHED = unknown_changes_document("--no-refresh was given")
 _OPTION_NOT_GIVEN = frozenset({"no-inventory", "no-vault-password"})

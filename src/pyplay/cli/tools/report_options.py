@@ -1,8 +1,8 @@
 """The options that choose the format of a plan or a drift report, and the output in that format."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Mapping
+from typing import Any
+lazy import json
 
 import click
 from click.core import ParameterSource
@@ -10,11 +10,9 @@ from click.core import ParameterSource
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.tools import shared_options
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.run.console import Console
+lazy from pyplay.run.console import Console
+lazy from pyplay.state.plan.render import drift_text, markdown, plan_text
+lazy from pyplay.state.plan.render.document import without_diffs
 
 FORMAT = shared_options.formats(
     "text", "json", "markdown", text="The output format; markdown is for pull request comments."
@@ -32,13 +30,7 @@ def format_of(params: Mapping[str, Any], default: str = "text") -> str:
 
 def show(document: Any, console: Console, output_format: str, *, is_drift: bool = False, no_diff: bool = False) -> None:
     """Write the document of a plan, or of a drift report."""
-    import json  # noqa: PLC0415  # --help needs none of it
-
-    from pyplay.state.plan.render import drift_text, markdown, plan_text  # noqa: PLC0415
-
     if no_diff:
-        from pyplay.state.plan.render.document import without_diffs  # noqa: PLC0415
-
         document = without_diffs(document)
     output = console.output if output_format == "text" else console.verbatim_output
     if output_format == "json":

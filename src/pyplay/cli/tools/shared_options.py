@@ -1,19 +1,15 @@
 """The options that mean the same on all of pyplay's own commands. Ansible's commands keep Ansible's options."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
 from pyplay.base.source.shapes import is_map
 from pyplay.cli.options import option
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    Decorator = Callable[[Any], Any]
+type Decorator = Callable[[Any], Any]
 
 _FORMAT_KEY = "pyplay.format"
 _option = partial(option, is_newer=True)

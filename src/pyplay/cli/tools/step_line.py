@@ -1,7 +1,5 @@
 """One line of progress, for a command that runs no task."""
 
-from __future__ import annotations
-
 import sys
 import time
 

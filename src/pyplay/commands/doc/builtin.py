@@ -1,14 +1,14 @@
 """Descriptions of the modules, keywords and plugins that are built in."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Mapping
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pyplay.tasks.actions
 from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
+from pyplay.base.source.shapes import JsonObject
 from pyplay.commands.doc.text import DocEntry, builtin_example, function_entry, keyword_entries, module_entry
 from pyplay.language.inventory.parsers import PARSERS
 from pyplay.language.playbook.action_table import DATA, SHORT_NAMES, traits_of
@@ -22,11 +22,9 @@ from pyplay.tasks.actions.tables import ACTIONS, action_table, read_table
 from pyplay.transport.connection.containers.registry import ENGINES
 from pyplay.transport.connection.kinds import BECOME_METHODS, KINDS
 from pyplay.transport.shipping.search import builtin_directory
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.base.source.shapes import JsonObject
+lazy from pyplay.language.templating.filters.registry import FILTERS
+lazy from pyplay.language.templating.lookups.registry import LOOKUPS
+lazy from pyplay.language.templating.tests.registry import TESTS
 
 BUILTIN_KINDS = ("module", "keyword", "filter", "test", "lookup")
 """The kinds whose built-ins are described in full. For the others, a description only says how to select them."""
@@ -96,10 +94,6 @@ def full_name(kind: str, name: str) -> str:
 
 
 def _functions(kind: str) -> Mapping[str, Any]:
-    from pyplay.language.templating.filters.registry import FILTERS  # noqa: PLC0415  # only these kinds need Jinja
-    from pyplay.language.templating.lookups.registry import LOOKUPS  # noqa: PLC0415
-    from pyplay.language.templating.tests.registry import TESTS  # noqa: PLC0415
-
     return {"filter": FILTERS, "test": TESTS, "lookup": LOOKUPS}[kind]
 
 

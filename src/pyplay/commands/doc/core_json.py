@@ -1,23 +1,18 @@
 """The JSON of `ansible-doc`, which other programs read. Source: observed with ansible-core 2.22."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Sequence
+from typing import Any
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION
 from pyplay.commands.doc import lookup
 from pyplay.commands.doc.builtin import builtin_entries, full_name
+from pyplay.commands.doc.text import DocEntry
 from pyplay.commands.doc.third_party import collection_of, role_meta
 from pyplay.language.playbook.keywords import KEYWORDS, Takes, When
 from pyplay.tasks.actions.tables import action_table
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.commands.doc.files import DocFiles
-    from pyplay.commands.doc.text import DocEntry
+lazy from pyplay.commands.doc.files import DocFiles
 
 _UNDOCUMENTED, _LEGACY = "UNDOCUMENTED", "ansible.legacy"
 _KEYWORD_OWNERS = ("Play", "Role", "Block", "Task", "Handler")

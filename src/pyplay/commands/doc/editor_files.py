@@ -4,8 +4,6 @@ It takes `DOCUMENTATION` from `modules/*.py` below the module location of `ansib
 Source: observed with @ansible/ansible-language-server 1.2.3.
 """
 
-from __future__ import annotations
-
 import json
 import tempfile
 from pathlib import Path

@@ -1,13 +1,13 @@
 """Find the files that `pyplay doc` can describe: modules and plugins of users and collections, and role specs."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.source import inputs
-from pyplay.commands.doc.text import module_entry
+from pyplay.commands.doc.text import DocEntry, module_entry
 from pyplay.commands.doc.third_party import (
     SIDECAR_SUFFIXES,
     declared_options,
@@ -15,17 +15,10 @@ from pyplay.commands.doc.third_party import (
     role_entries,
     third_party_entry,
 )
-from pyplay.language.collections.finder import Collections
+from pyplay.language.collections.finder import Collection, Collections
 from pyplay.tasks.actions.spec import options_in
 from pyplay.tasks.actions.tables import read_table
 from pyplay.transport.shipping.search import USERS_MODULES
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.commands.doc.text import DocEntry
-    from pyplay.language.collections.finder import Collection
 
 _MODULE_SUFFIXES = ("", ".py", ".sh", ".pl", ".rb", ".ps1")
 _MULTI_PLUGIN_KINDS = ("filter", "test")

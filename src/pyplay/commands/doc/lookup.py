@@ -1,22 +1,19 @@
 """Find the descriptions that the arguments of `pyplay doc` name, among the built-ins and in the project's files."""
 
-from __future__ import annotations
-
 import shlex
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Collection, Mapping
+from pathlib import Path
+from typing import Any, cast
+
+lazy from jinja2 import Environment
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION, POSIX_PREFIX, short_name
 from pyplay.commands.doc.builtin import BUILTIN_KINDS, builtin_entries, builtin_names, full_name
+from pyplay.commands.doc.text import DocEntry
 from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-    from pathlib import Path
-
-    from pyplay.commands.doc.files import DocFiles
-    from pyplay.commands.doc.text import DocEntry
+lazy from pyplay.commands.doc.files import DocFiles
 
 JINJA_PAGE = "https://jinja.palletsprojects.com/en/stable/templates/"
 
@@ -99,8 +96,6 @@ def _jinja_link(kind: str, name: str) -> str:
 
 
 def _jinja_names(kind: str) -> Collection[str]:
-    from jinja2 import Environment  # noqa: PLC0415  # only for names that are not built in
-
     environment = Environment(autoescape=False)  # noqa: S701  # renders nothing
     # Jinja's type hints are incomplete
     return cast("dict[str, object]", environment.filters if kind == "filter" else environment.tests)  # pyright: ignore[reportUnknownMemberType]

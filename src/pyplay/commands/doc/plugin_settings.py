@@ -1,25 +1,20 @@
 """Read the settings of third-party plugins from their DOCUMENTATION, for `pyplay config`."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS, PluginOption
 from pyplay.base.config.setting import Setting, SettingKind
+from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.commands.doc.files import DocFiles
 from pyplay.commands.doc.text import plain_text
 from pyplay.remote.module_utils.secret_names import mentions_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
 
 _PLUGIN_TYPES = "action become cache callback cliconf connection httpapi inventory lookup netconf shell vars"
 _KINDS = {

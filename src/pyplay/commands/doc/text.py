@@ -9,20 +9,17 @@ from __future__ import annotations
 import ast
 import inspect
 import re
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, field
 from importlib.resources import files
 from textwrap import fill, indent, shorten
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from pathlib import Path
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook import keywords
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-    from pathlib import Path
-
-    from pyplay.language.playbook.keywords import Keyword
+from pyplay.language.playbook.keywords import Keyword
 
 WIDTH = 100
 _LINK = re.compile(r"\b(?:L|R)\(([^,()]*),[^()]*\)")

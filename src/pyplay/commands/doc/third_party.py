@@ -6,19 +6,17 @@ It comes from a plugin's DOCUMENTATION string, from a *sidecar* (a YAML file nex
 Source: the Ansible documentation, "Module format and documentation", "Role argument validation".
 """
 
-from __future__ import annotations
-
 import ast
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Callable, Mapping
+from typing import Any, cast
+lazy from pathlib import Path
+
+lazy import yaml
 
 from pyplay.base.config.fragments import builtin_fragment
 from pyplay.commands.doc.text import DocEntry, plain_text
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
-
-    FindFragment = Callable[[str], "tuple[Path, str] | None"]
+type FindFragment = Callable[[str], "tuple[Path, str] | None"]
 
 SIDECAR_SUFFIXES = (".yml", ".yaml")
 _OPTION_KEYS = ("type", "elements", "required", "default", "choices", "aliases")
@@ -173,8 +171,6 @@ def _fragment(path: Path, part: str) -> str:
 
 
 def _parse_yaml(text: str) -> Any:
-    import yaml  # noqa: PLC0415  # only for third-party documentation
-
     try:
         value: Any = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506  # a safe loader
     except yaml.YAMLError:

@@ -1,23 +1,17 @@
 """Check a cluster: its certificates, its broker, its workers, and that each zone has one. No task is sent."""
 
-from __future__ import annotations
-
 import datetime as dt
 from collections import Counter
+from collections.abc import Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.executor.cluster.nodes import await_replies, fit_nodes, why_unfit
 from pyplay.executor.cluster.server import Server, validity
+from pyplay.language.playbook.model import Play
 from pyplay.run.cluster import Zones, check_served, refusals
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.commands.doctor.findings import Findings
-    from pyplay.language.playbook.model import Play
-    from pyplay.run.project import Project
+lazy from pyplay.commands.doctor.findings import Findings
+lazy from pyplay.run.project import Project
 
 _NOTICE = dt.timedelta(days=14)
 

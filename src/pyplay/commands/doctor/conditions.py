@@ -1,18 +1,13 @@
 """Find the conditions whose result is not boolean. ansible-core tested these for truth until 2.18."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from jinja2 import nodes
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.templating.syntax import has_template
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _FILTERS = frozenset({
     "basename", "count", "difference", "dirname", "float", "int", "intersect", "join", "length", "list", "lower", "map",

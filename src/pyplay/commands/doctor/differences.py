@@ -1,26 +1,19 @@
 """Find the plays and tasks that meet a documented difference from ansible-core that can change a host."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
+from pyplay.base.config.settings import Settings
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.text import origin_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.templating.syntax import has_template
 from pyplay.scheduler.graph.preview import loop_variables
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.commands.doctor.findings import Findings
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.project import Project
+lazy from pyplay.commands.doctor.findings import Findings
+lazy from pyplay.run.project import Project
 
 DIFFERENCES = {
     "forks": "up to 50 hosts change at once, not 5; set `serial` or `forks` for a rolling update",

@@ -5,14 +5,15 @@ from __future__ import annotations
 import os
 import re
 import sys
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from contextlib import closing, contextmanager, nullcontext, redirect_stdout, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from jinja2 import nodes
 
-from pyplay.base.config.settings import SETTINGS, load_settings
+from pyplay.base.config.settings import SETTINGS, Settings, load_settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, PluginExit
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
@@ -34,11 +35,12 @@ from pyplay.commands.doctor.portable import PortableCheck
 from pyplay.language.collections.ansible_package import package_directories
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.playbook.places import search_path
 from pyplay.language.playbook.unused_plugins import unused_plugins
 from pyplay.language.templating.scope import MISSING, unwrapped
 from pyplay.language.templating.syntax import has_template
+from pyplay.language.templating.templar import Templar
 from pyplay.language.variables.log import LogWriter
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 from pyplay.run.callbacks import add_callbacks
@@ -48,6 +50,7 @@ from pyplay.run.checks.plays import registered_names
 from pyplay.run.checks.static import check_plays, check_syntax
 from pyplay.run.cluster import require_libraries
 from pyplay.run.opening import open_for_planning
+from pyplay.run.project import Project
 from pyplay.run.reachable import Reachable, files_like
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.graph.expressions import analyze_text
@@ -60,15 +63,7 @@ from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.option_sources import PROGRAM
 from pyplay.tasks.projections import projections
 from pyplay.transport.connection.kinds import DEVICE_KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.run.project import Project
-    from pyplay.run.request import Caller, RunRequest
+lazy from pyplay.run.request import Caller, RunRequest
 
 _ROUTE_CODES = ("connection-unknown", "no-ansible-core")  # the examination reports these for all hosts and tasks
 _TEMPLATE_CODES = ("template-syntax", "unknown-filter", "unknown-test")  # likewise

@@ -7,24 +7,19 @@ and a mistake that both report is an *error*.
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from pathlib import Path
 from textwrap import shorten
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.deprecated import OLD_FORMS
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.source.paths import without_cwd
-from pyplay.commands.doctor.pins import NATIVE_VALUES
+from pyplay.commands.doctor.pins import NATIVE_VALUES, Pin
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE, COMPATIBLE
 from pyplay.report.shown import join_names
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.diagnostics.model import Diagnostic, Origin
-    from pyplay.commands.doctor.pins import Pin
 
 Section = Literal[
     "blocker", "unportable", "error", "step", "step_if_reached", "if_reached", "error_if_reached", "handed_over",

@@ -1,26 +1,19 @@
 """Turn what is not installed into the commands that install it, from the project's own sources where it has any."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.base.diagnostics.suggest import shell_word
 from pyplay.base.source.paths import without_cwd
-from pyplay.commands.doctor.findings import ASK_AGAIN, NEEDED_BY_BOTH, Finding, shown_place
+from pyplay.commands.doctor.findings import ASK_AGAIN, NEEDED_BY_BOTH, Finding, Findings, shown_place
 from pyplay.commands.doctor.pins import project_folders
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.galaxy.requirements import read_requirements
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.commands.doctor.findings import Findings
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 _REQUIREMENT_FILES = ("*requirements*.y*ml", "*/*requirements*.y*ml", "requirements/*.y*ml")
 _SUBMODULE = re.compile(r"(?m)^\s*path *= *(.*\S)")

@@ -1,24 +1,17 @@
 """Check the plugins of the inventory, and judge the sources that could not be read."""
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.paths import without_cwd
-from pyplay.commands.doctor.findings import NEEDED_BY_BOTH, Finding
+from pyplay.commands.doctor.findings import NEEDED_BY_BOTH, Finding, Findings
 from pyplay.commands.doctor.plugin_imports import source_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.commands.doctor.findings import Findings
-    from pyplay.commands.doctor.plugins import PluginCheck
-    from pyplay.run.project import Project
+lazy from pyplay.commands.doctor.plugins import PluginCheck
+lazy from pyplay.run.project import Project
 
 _PLUGIN = re.compile(r"""(?m)^plugin: *["']?([\w.]+)""")
 _INI_HOST = re.compile(r"\s*\w")

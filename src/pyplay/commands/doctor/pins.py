@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.commands.doctor.plugin_imports import source_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 NATIVE_VALUES = 19
 """The first release whose templates give native values, and whose conditions must be boolean."""

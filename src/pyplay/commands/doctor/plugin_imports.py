@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import ast
 import warnings
+from collections.abc import Iterator
 from enum import IntEnum
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.language.collections.finder import Collections
+lazy from pyplay.language.collections.finder import Collections
 
 _CONSTANTS = "ansible.constants"
 

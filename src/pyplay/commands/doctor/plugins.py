@@ -4,22 +4,24 @@ from __future__ import annotations
 
 import re
 import sys
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 import jinja2
 from jinja2 import nodes
 
 from pyplay.base.diagnostics.errors import AuthorError, PyplayError
 from pyplay.base.diagnostics.libraries import PACKAGES
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.commands.doctor.differences import DIFFERENCES, SET_FILTERS
-from pyplay.commands.doctor.findings import Finding
+from pyplay.commands.doctor.findings import Finding, Findings
 from pyplay.commands.doctor.plugin_imports import Need, outside_imports, source_of, syntax_error
-from pyplay.language.collections.finder import split_name
+from pyplay.language.collections.finder import Collections, split_name
 from pyplay.language.collections.homes import full_name, home_hint
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.syntax import has_template
@@ -28,14 +30,8 @@ from pyplay.plugins.loading.class_plugins import PluginFile
 from pyplay.report.names import has_builtin_reporter
 from pyplay.transport.connection.containers.registry import ENGINES
 from pyplay.transport.connection.kinds import BECOME_METHODS, CORE_KINDS, CORE_METHODS, KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.commands.doctor.findings import Findings
-    from pyplay.language.collections.finder import Collections
-    from pyplay.run.project import Project
+lazy from pyplay.plugins.callbacks.modules import added_names
+lazy from pyplay.run.project import Project
 
 _LOOKUP_CALLS = ("lookup", "query", "q")
 _REQUIREMENTS = re.compile(r"(?m)^ *requirements:(.*(?:\n +-.*|\n-.*)*)")
@@ -136,8 +132,6 @@ class PluginCheck:
         return None
 
     def _unavailable_names(self, kind: str, path: str) -> dict[str, Need]:
-        from pyplay.plugins.callbacks.modules import added_names  # noqa: PLC0415  # only if there are plugins
-
         importer = self._project.plugins.plugin_env().importer
         added = added_names() if kind == "callback" else set[str]()
         names: dict[str, Need] = {}

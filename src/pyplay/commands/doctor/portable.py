@@ -1,22 +1,17 @@
 """`doctor --portable`: find what only pyplay accepts, and give the form that ansible-core accepts too."""
 
-from __future__ import annotations
-
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.prefixes import POSIX_PREFIX, short_name
 from pyplay.language.playbook.action_table import DATA
 from pyplay.language.playbook.keywords import is_loop
 from pyplay.transport.connection.containers.registry import ENGINES
 from pyplay.transport.shipping.build import ModuleBuilder
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.commands.doctor.findings import Findings
-    from pyplay.language.playbook.model import Task
-    from pyplay.run.project import Project
+lazy from pyplay.commands.doctor.findings import Findings
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.run.project import Project
 
 UNSEEN = "errors that ansible-core reports only at run time, such as a filter's argument that only pyplay accepts"
 

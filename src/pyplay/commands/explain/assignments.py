@@ -1,10 +1,9 @@
 """The variables that prompts, `vars_files` and tasks set while a play runs."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
@@ -14,6 +13,7 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceMap, Trusted, origin_of
 from pyplay.commands.explain.definitions import RANKS, Definition
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.playbook.places import search_path
 from pyplay.language.playbook.vars_files import choices, places
 from pyplay.language.templating.scope import Stage
@@ -21,15 +21,10 @@ from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.run.reachable import files_like
 from pyplay.scheduler.graph.preview import loop_variables
+lazy from pyplay.commands.explain.place import Place
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.commands.explain.place import Place
-    from pyplay.language.playbook.model import Play, Task
-
-    Assignments = Iterator[tuple[str, Definition]]
-    ReadFile = Callable[[str], Any]
+type Assignments = Iterator[tuple[str, Definition]]
+type ReadFile = Callable[[str], Any]
 
 PLAY_RANKS = (RANKS["vars_files"], RANKS["vars_prompt"])
 """The ranks of the definitions that end with their play."""

@@ -2,27 +2,23 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterator, Mapping
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.combining import key_origin
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.combining import Overridden, key_origin
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import SourceMap
 from pyplay.base.source.vault import SECRET_SCALARS, Secret
+from pyplay.language.inventory.members import Group
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.secrecy.short import is_from_vault
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.language.variables.magic import MAGIC
 from pyplay.language.variables.precedence import PRECEDENCE
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.combining import Overridden
-    from pyplay.language.inventory.members import Group
-    from pyplay.language.variables.scope import VariableScope
+lazy from pyplay.language.variables.scope import VariableScope
 
 VAULTED = Unknown("a vault value", defined=True, text=MASK)
 """Stands for a vault value. Whatever a template makes of it is unknown too, and so cannot be shown."""

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, NoReturn, cast
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any, NoReturn, cast
 
 import jinja2
 from jinja2 import nodes
@@ -12,7 +12,7 @@ from jinja2.utils import missing
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import PyplayError, UndefinedError
-from pyplay.base.source.combining import merge
+from pyplay.base.source.combining import Overridden, merge
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Trusted
 from pyplay.base.source.vault import SECRET_SCALARS, VaultText, as_plain
@@ -32,13 +32,8 @@ from pyplay.remote.module_utils.no_log import MASK
 from pyplay.scheduler.graph.expressions import analyze_text
 from pyplay.scheduler.graph.preview import loop_variables
 from pyplay.scheduler.graph.variables import templates_in
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.base.source.combining import Overridden
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.variables.scope import VariableScope
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.variables.scope import VariableScope
 
 IN_A_RUN = "(known only at run time)"
 _ALL_VARIABLES = ("hostvars", "vars")

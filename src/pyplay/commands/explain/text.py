@@ -1,19 +1,14 @@
 """An explanation as text."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from pyplay.base.shortening import shorten
 from pyplay.base.source.paths import without_cwd
+from pyplay.base.source.shapes import JsonObject
 from pyplay.commands.explain.place import IN_A_RUN
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.base.source.shapes import JsonObject
 
 _LONGEST = 100  # characters of a value in a list
 _OPENINGS = {"play": "In the play", "task": "In the task", "end of play": "At the end of the play"}

@@ -5,35 +5,28 @@ start of the play and before every task, and notes what each task would assign. 
 the result has two places: 80 from the start of the play, and 8080 from the sixth task on.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
-from pyplay.base.diagnostics.errors import InventoryError, OptionsError
+from pyplay.base.diagnostics.errors import AuthorError, InventoryError, OptionsError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.combining import Overridden
 from pyplay.base.source.prefixes import short_name
 from pyplay.commands.explain import assignments
+from pyplay.commands.explain.definitions import Definition
 from pyplay.commands.explain.place import NoLookups, Place, Shared
 from pyplay.language.inventory.patterns import select_names
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.templating.unknowns.environment import PlanEnvironment
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.run.opening import open_quietly
+from pyplay.run.project import Project
 from pyplay.run.reachable import Reachable
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.render import comma_joined, host_pattern
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.commands.explain.definitions import Definition
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.project import Project
-    from pyplay.run.request import Caller, RunRequest
+lazy from pyplay.run.request import Caller, RunRequest
 
 _VARIABLE = re.compile(r"([^\W\d]\w*)((?:\.\w+|\[\d+\]|\['[^'{}]*'\])*)")
 

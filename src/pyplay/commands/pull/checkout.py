@@ -5,19 +5,15 @@ from __future__ import annotations
 import json
 import re
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.run import adhoc
 from pyplay.run.opening import open_project
-from pyplay.run.request import RunRequest
+from pyplay.run.request import Caller, RunRequest
 from pyplay.state.lifecycle.modes import regular_mode
-from pyplay.tasks.contract.events import Reporter
-
-if TYPE_CHECKING:
-    from pyplay.run.request import Caller
-    from pyplay.tasks.contract.events import HostEnd
+from pyplay.tasks.contract.events import HostEnd, Reporter
 
 _LOGIN = re.compile(r"https?://([^/]+)@")
 _GIT_ONLY = {"verify_commit": "--verify-commit", "track_subs": "--track-subs", "accept_host_key": "--accept-host-key"}

@@ -9,29 +9,23 @@ import random
 import shutil
 import socket
 import time
+from collections.abc import Callable, Generator, Sequence
 from contextlib import chdir, contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.config.settings import Settings, load_settings
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.state import state_directory
-from pyplay.commands.pull.checkout import check_out
+from pyplay.commands.pull.checkout import Repository, check_out
 from pyplay.commands.pull.own_work import check_remote_has_all
 from pyplay.history.findings import IDLE, UPDATE, Finding
 from pyplay.language.inventory.patterns import HostNames, split_pattern
 from pyplay.run.history_recording.command import CommandRecording, record_findings
 from pyplay.run.opening import open_quietly
-from pyplay.run.request import RunRequest
+from pyplay.run.request import Caller, RunRequest
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-
-    from pyplay.commands.pull.checkout import Repository
-    from pyplay.run.request import Caller
-
-    Run = Callable[[RunRequest, Caller], int]
+type Run = Callable[[RunRequest, Caller], int]
 
 _NOT_UPDATED = "The checkout could not be updated."
 

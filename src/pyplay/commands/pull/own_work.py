@@ -1,19 +1,14 @@
 """Show that the remote has everything in a checkout, so that `--purge` may delete it."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex
 import subprocess
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _HINT = "choose another directory, or add --clean"
 _BY_PRODUCT = r'[?!I].*([ /]__pycache__(/|/[^/]+\.pyc)?|\.retry)"?'  # untracked bytecode of plugins, and retry files

@@ -1,10 +1,9 @@
 """Run one task after another on the same workers, so that connections and variables last."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable, Generator, Iterable, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -16,7 +15,10 @@ from pyplay.language.playbook.walk import tasks_of
 from pyplay.report.shown import printable
 from pyplay.run import adhoc
 from pyplay.run.adhoc import locating_errors
+from pyplay.run.console import Console
 from pyplay.run.history_recording.command import recorded
+from pyplay.run.project import Project
+from pyplay.run.request import RunRequest
 from pyplay.run.runs import run_playbooks
 from pyplay.scheduler.failed_hosts import FailedHosts
 from pyplay.scheduler.run import PlaybookRun
@@ -24,14 +26,7 @@ from pyplay.scheduler.stats import Stats
 from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 from pyplay.tasks.contract.values import variable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Sequence
-
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.request import RunRequest
-    from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.context import RunContext
 
 _PLAY = '[{"name": "Console", "hosts": "all", "gather_facts": false, "tasks": [{"include_tasks": "console"}]}]'
 """The play that the workers know from the start. Each command is loaded as if its one task had included it."""

@@ -1,14 +1,13 @@
 """The console's prompt and its commands."""
 
-from __future__ import annotations
-
 import cmd
 import os
 import sys
+from collections.abc import Callable, Generator, Iterable
 from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
@@ -22,13 +21,9 @@ from pyplay.language.inventory.patterns import select_names
 from pyplay.language.playbook.builtin import is_builtin
 from pyplay.run import adhoc
 from pyplay.run.opening import open_project
+from pyplay.run.request import Caller, RunRequest
 from pyplay.run.signals import Terminated
 from pyplay.tasks.actions.tables import ACTIONS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable
-
-    from pyplay.run.request import Caller, RunRequest
 
 _HELP = """\
 MODULE ARGUMENTS     run a module, as in: copy src=a dest=/tmp/a

@@ -10,9 +10,10 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import io
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import field
 from itertools import count
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.dataclass import dataclass, replace
@@ -20,19 +21,18 @@ from pyplay.base.source import inputs
 from pyplay.executor.cluster.calls import Shared
 from pyplay.plugins.isolation.channel import PluginPickler
 from pyplay.plugins.isolation.forking import attempt, unwrap_outcome
+from pyplay.transport.connection.base import BecomeOptions
 from pyplay.transport.connection.become.start import method_for
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Sequence
-
-    from pyplay.executor.cluster.files import ControllerView
-    from pyplay.executor.inherited import WorkerSetup
-    from pyplay.language.variables.codec import ValueCodec
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.plugins.tasks.action_host import TaskHost
-    from pyplay.plugins.tasks.warm.client import Work
-    from pyplay.transport.connection.base import BecomeOptions
+lazy from pyplay.executor.cluster.files import ControllerView
+lazy from pyplay.executor.inherited import WorkerSetup
+lazy from pyplay.language.variables.codec import ValueCodec
+lazy from pyplay.plugins.isolation.threads import PluginThreads
+lazy from pyplay.plugins.loading.class_plugins import PluginFile
+lazy from pyplay.plugins.loading.environment import PluginEnvironment
+lazy from pyplay.plugins.tasks.action_host import TaskHost
+lazy from pyplay.plugins.tasks.runtime import PluginRuntime
+lazy from pyplay.plugins.tasks.warm.client import Work
+lazy from pyplay.plugins.tasks.warm.pool import Pools
 
 
 class ForwardedPools:
@@ -124,10 +124,6 @@ class ActionService:
     """Runs the plugins of one session. `catch_up` brings the variables of `setup` up to date."""
 
     def __init__(self, setup: WorkerSetup, catch_up: Callable[[], None]) -> None:
-        from pyplay.plugins.isolation.threads import PluginThreads  # noqa: PLC0415  # few runs have such plugins
-        from pyplay.plugins.tasks.runtime import PluginRuntime  # noqa: PLC0415
-        from pyplay.plugins.tasks.warm.pool import Pools  # noqa: PLC0415
-
         self._codec, self._catch_up, self._pools = setup.codec, catch_up, Pools(setup, PluginThreads())
         self._runtime, self._seconds = PluginRuntime(setup), setup.settings.plugin_timeout
         self._running: dict[int, asyncio.Task[Any]] = {}

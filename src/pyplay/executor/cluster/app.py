@@ -5,8 +5,6 @@ It takes tasks from a queue of its own, and passes them to its `sessions`. The q
 
 # pyright: reportUnknownMemberType=false, reportMissingTypeStubs=false, reportUntypedFunctionDecorator=false
 
-from __future__ import annotations
-
 import atexit
 import logging
 import os

@@ -4,8 +4,6 @@ Arguments, results and exceptions are pickled, so each side must trust the other
 instead, and arrives as a `Remote`. A process has at most one session, so its `Peer` and its shared objects are global.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import io
@@ -14,10 +12,11 @@ import pickle
 import struct
 import threading
 import zlib
+from collections.abc import Awaitable, Callable, Collection
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
 
 from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
@@ -26,9 +25,6 @@ from pyplay.language.templating.undefined import Undefined, UndefinedUse
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.store.sql import Ledger
 from pyplay.plugins.isolation.channel import PluginPickler
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Collection
 
 _HEADER = struct.Struct(">BQ")  # the kind of message, and the number of a call or of an object
 _CALL, _CAST, _REPLY, _FORGET = range(4)

@@ -4,8 +4,6 @@ They agree on new keys with X25519 and HKDF, and use ChaCha20-Poly1305. Neither 
 does that. So this stops whoever only listens. Source: the documentation of `cryptography`, "X25519 key exchange".
 """
 
-from __future__ import annotations
-
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X25519PublicKey
 from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 from cryptography.hazmat.primitives.hashes import SHA256

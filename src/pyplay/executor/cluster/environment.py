@@ -3,20 +3,14 @@
 It is not copied, because it often holds credentials that are meant for other zones. A value travels when it is read.
 """
 
-from __future__ import annotations
-
 import os
 import tempfile
 from collections import UserDict
-from collections.abc import Mapping, MutableMapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping, MutableMapping
+from typing import Any
 
 from pyplay.base.source import inputs
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.base.source.vault import VaultSecrets
+lazy from pyplay.base.source.vault import VaultSecrets
 
 _PUBLIC = ("HOME", "LANG", "LOGNAME", "PATH", "TZ", "USER")  # libraries read these in every run
 

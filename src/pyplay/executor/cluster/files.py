@@ -9,10 +9,12 @@ from __future__ import annotations
 import os
 import time
 from collections import deque
-from contextlib import contextmanager, nullcontext, suppress
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
+from concurrent.futures import Future
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from contextvars import ContextVar
 from itertools import dropwhile
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import pyplay
 from pyplay.base.blocking import BlockingLookup, is_repeatable, require_thread
@@ -20,23 +22,14 @@ from pyplay.base.dataclass import dataclass
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
 from pyplay.executor.cluster import bundles
-from pyplay.executor.cluster.bundles import PIECE_BYTES, announced, hashable, plain
-from pyplay.executor.cluster.calls import Pipelined, outcome_of
+from pyplay.executor.cluster.bundles import PIECE_BYTES, Bundle, Question, announced, hashable, plain
+from pyplay.executor.cluster.calls import Peer, Pipelined, outcome_of
 from pyplay.executor.cluster.environment import RunEnvironment, run_variable
 from pyplay.executor.cluster.read_ahead import CODE_TOPICS
 from pyplay.executor.cluster.vault import decrypt
 from pyplay.language.collections.finder import full_names_in, list_plugins
 from pyplay.transport.shipping.search import builtin_directory, list_modules
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
-    from concurrent.futures import Future
-    from contextlib import AbstractContextManager
-
-    from pyplay.executor.cluster.bundles import Bundle, Question
-    from pyplay.executor.cluster.calls import Peer
-    from pyplay.executor.cluster.store import ContentStore
-
+lazy from pyplay.executor.cluster.store import ContentStore
 
 _FRESH_SECONDS = 1.0  # a task may wait for a file with `until`
 _SECONDS_PER_REPLY = 0.002  # a large bundle stays fresh for longer, or renewing it would take all the time

@@ -1,13 +1,12 @@
 """Let a worker log in over SSH with the controller's configuration, known hosts and keys. No private key travels."""
 
-from __future__ import annotations
-
 import base64
 import copy
 import shlex
 import struct
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import asyncssh
 
@@ -15,20 +14,16 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable, UntrustedHost
 from pyplay.executor.cluster.calls import Shared
 from pyplay.executor.cluster.zones import DEFAULT_ZONE, check_worker_can_log_in
+from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.login.host_key_texts import append_command
 from pyplay.transport.connection.login.table import NeedsSsh
+from pyplay.transport.connection.login.target import SshTarget
+from pyplay.transport.connection.ssh.credentials import Credentials
 from pyplay.transport.connection.ssh.failures import describe_key
 from pyplay.transport.connection.ssh.host_keys import KnownKeys
 from pyplay.transport.connection.ssh.keys import KeyStore, OfferedKeys
 from pyplay.transport.connection.ssh.tickets import has_gssapi, may_have_tickets
 from pyplay.transport.connection.ssh.transport import jump_host_options
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Sequence
-
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.login.target import SshTarget
-    from pyplay.transport.connection.ssh.credentials import Credentials
 
 _KEY_LISTS = ("trusted", "portless", "authorities", "revoked")
 _USERAUTH_REQUEST = b"\x32"

@@ -3,30 +3,23 @@
 The other lookups read only through `base.source.inputs`, so they run in the worker with the controller's files.
 """
 
-from __future__ import annotations
-
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
 from pyplay.executor.cluster.calls import Shared
 from pyplay.language.templating.effects import effects_of
 from pyplay.language.templating.lookup_call import run_lookup
+from pyplay.language.templating.lookups.base import LookupCall
 from pyplay.language.templating.lookups.registry import LOOKUPS
 from pyplay.language.templating.marks import is_lazy
-from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.scope import MISSING, Scope
 from pyplay.language.templating.templar import Templar
 from pyplay.language.variables.hostvars import HostVars
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from pyplay.executor.cluster.files import ControllerView
-    from pyplay.executor.inherited import WorkerSetup
-    from pyplay.language.templating.lookups.base import LookupCall
-    from pyplay.language.templating.scope import Scope
+lazy from pyplay.executor.cluster.files import ControllerView
+lazy from pyplay.executor.inherited import WorkerSetup
 
 
 class ForwardedLookups(Mapping[str, "Callable[..., Any]"]):

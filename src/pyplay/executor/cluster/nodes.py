@@ -6,17 +6,13 @@ from __future__ import annotations
 
 import sys
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Collection
+from typing import Any
 
 from pyplay import VERSION
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.executor.cluster.server import SERVER_ERRORS, connected
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
-    from pyplay.executor.cluster.server import Server
+from pyplay.executor.cluster.server import SERVER_ERRORS, Server, connected
 
 PYTHON = "{}.{}".format(*sys.version_info)
 """Both sides need the same: their pickles name parts of the standard library that move between versions."""

@@ -2,25 +2,19 @@
 
 # ruff: noqa: PTH120  # the paths are the controller's
 
-from __future__ import annotations
-
 import builtins
 import genericpath
 import inspect
 import io
 import os
+from collections.abc import Callable
 from functools import wraps
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.executor.cluster.bundles import plain
-from pyplay.executor.cluster.files import is_installed
+from pyplay.executor.cluster.files import ControllerView, is_installed
 from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.executor.cluster.files import ControllerView
 
 
 def redirect_reads(view: ControllerView) -> None:

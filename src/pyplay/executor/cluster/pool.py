@@ -3,41 +3,32 @@
 It is the forked pool, whose workers are relays (see `relay`).
 """
 
-from __future__ import annotations
-
 import importlib
 import os
 import time
 from collections import Counter, deque
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError, not_on_cluster
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.executor.cluster.calls import counterparts, dumps
-from pyplay.executor.cluster.nodes import find_nodes
+from pyplay.executor.cluster.nodes import Node, find_nodes
+from pyplay.executor.cluster.server import Server
 from pyplay.executor.cluster.zones import ANY_ZONE, DEFAULT_ZONE
 from pyplay.executor.pool import WorkerPool
 from pyplay.executor.wire import Unopened
-from pyplay.executor.zygote import Zygote
+from pyplay.executor.zygote import RunWorker, Zygote
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.scheduler.outcome import author_failure
 from pyplay.tasks.contract import outcome
-from pyplay.tasks.contract.executor import Notice, WorkerLost
-from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.executor.cluster.nodes import Node
-    from pyplay.executor.cluster.server import Server
-    from pyplay.executor.inputs import WorkerInputs
-    from pyplay.executor.shared_tasks import SharedTasks
-    from pyplay.executor.zygote import RunWorker
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import Round
+from pyplay.tasks.contract.executor import Notice, StoppedTask, WorkerLost
+from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.executor.inputs import WorkerInputs
+lazy from pyplay.executor.shared_tasks import SharedTasks
+lazy from pyplay.language.playbook.model import Play, Task
 
 _LAST_MESSAGE_SECONDS = 1
 _HOSTS_PER_STEP = 25  # a node gets this many hosts before it uses its next process, since each needs a relay

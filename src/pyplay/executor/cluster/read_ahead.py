@@ -6,15 +6,14 @@ alone, unless it is code: the file may belong to another zone.
 
 # ruff: noqa: PTH118, PTH120  # the paths must be spelled as the worker spells them
 
-from __future__ import annotations
-
 import ast
 import os
 import re
 import threading
 from collections import deque
+from collections.abc import Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import jinja2
 from jinja2 import nodes
@@ -27,11 +26,7 @@ from pyplay.language.templating.globs import matching_files
 from pyplay.language.templating.lookups.search import find_file, find_in_role_tasks
 from pyplay.transport.shipping.build import ModuleBuilder
 from pyplay.transport.shipping.imports import find_imports
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.transport.shipping.search import ModuleSearch
+from pyplay.transport.shipping.search import ModuleSearch
 
 CODE_TOPICS = frozenset({"collection_module", "library_module", "plugin", "plugin_folder", "code"})
 """A worker loads code only once, so it needs each of these only once."""

@@ -4,21 +4,20 @@ The pool forks it like a local worker, and sends it the same messages. It passes
 the worker needs, and passes the answers back. It also does for the worker whatever must happen on the controller.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal
 import socket
+from collections.abc import Awaitable, Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext, suppress
 from functools import cached_property, partial
 from itertools import chain
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
 from pyplay.base.source.vault import VaultSecrets
 from pyplay.executor.cluster import tunnels
@@ -31,31 +30,27 @@ from pyplay.executor.cluster.lookups import LookupService
 from pyplay.executor.cluster.read_ahead import Readers
 from pyplay.executor.cluster.requests import Requests
 from pyplay.executor.cluster.rounds import certain_reads
+from pyplay.executor.cluster.server import Server
 from pyplay.executor.cluster.variable_feed import HOLDS_VAULT, VariableFeed, without_variables
 from pyplay.executor.cluster.zones import is_planned, zone_of
 from pyplay.executor.forecast import will_connect
 from pyplay.executor.frames import FrameReader, frame
+from pyplay.executor.inherited import WorkerSetup
 from pyplay.executor.wire import Bug, CancelAll, Define, PromptAnswer, Records, RunRound, Unopened
 from pyplay.executor.worker import RemotePrompter, run_worker
 from pyplay.executor.worker_setup import fork_server_for, load_for_hosts, setup_of
+from pyplay.executor.zygote import RunWorker
 from pyplay.language.variables import codec
 from pyplay.tasks.contract.executor import Notice
 from pyplay.tasks.contract.messages import HeldRound
 from pyplay.tasks.hosts.host_keys import host_key_asker
 from pyplay.tasks.hosts.passphrases import passphrase_asker
 from pyplay.tasks.run_mode import REGULAR_MODE
+from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.shipping.reject_list import DEFAULT_FILE
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.executor.cluster.nodes import Node
-    from pyplay.executor.cluster.server import Server
-    from pyplay.executor.inherited import WorkerSetup
-    from pyplay.executor.inputs import WorkerInputs
-    from pyplay.executor.zygote import RunWorker
-    from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.executor.cluster.logins import LoginService
+lazy from pyplay.executor.cluster.nodes import Node
+lazy from pyplay.executor.inputs import WorkerInputs
 
 _READ_SIZE = 1 << 18
 _MAX_THREADS = 256
@@ -291,8 +286,6 @@ class Relay:
 
     @cached_property
     def _logins(self) -> Any:
-        from pyplay.executor.cluster.logins import LoginService  # noqa: PLC0415  # imports asyncssh
-
         return LoginService(self.connector.credentials, self._node.zones, self._zone_of)
 
     def action(self, method: str, *args: Any) -> Any:

@@ -13,22 +13,18 @@ import queue
 import threading
 import time
 from base64 import b64decode, b64encode
+from collections.abc import Callable, Generator
 from contextlib import contextmanager, suppress
 from queue import SimpleQueue
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from kombu.messaging import Consumer
 
 from pyplay.executor.cluster.cipher import Cipher
 from pyplay.executor.cluster.responses import BATCH_BYTES, Deferred
-from pyplay.executor.cluster.server import SERVER_ERRORS, abandon, connect
+from pyplay.executor.cluster.server import SERVER_ERRORS, Server, abandon, connect
 from pyplay.executor.frames import FrameReader, frame
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from pyplay.executor.cluster.nodes import Node
-    from pyplay.executor.cluster.server import Server
+lazy from pyplay.executor.cluster.nodes import Node
 
 _MAX_UNANSWERED = 4
 _MIN_LINGER_SECONDS, _MAX_LINGER_SECONDS = 0.005, 0.05

@@ -10,17 +10,15 @@ from __future__ import annotations
 import queue
 import threading
 import time
+from collections.abc import Callable
 from contextlib import suppress
 from queue import SimpleQueue
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
+lazy from multiprocessing.connection import Connection
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.executor.cluster.cipher import Cipher
 from pyplay.executor.frames import FrameReader, frame
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from multiprocessing.connection import Connection
 
 BATCH_BYTES = 1 << 18
 _CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)  # it also runs while the machine is suspended

@@ -5,33 +5,27 @@ trial, for all hosts and items, and asks for all that they lack at once. Plans a
 they count each evaluation.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
-from pyplay.executor.cluster.bundles import announced, plain
+from pyplay.executor.cluster.bundles import Question, announced, plain
 from pyplay.language.collections.finder import split_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.builtin import is_builtin
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.playbook.places import search_path
 from pyplay.language.templating.syntax import has_template
+from pyplay.language.templating.templar import Templar
 from pyplay.tasks.keywords import first_false
 from pyplay.tasks.loops import evaluate_loop, has_loop
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from pyplay.executor.cluster.bundles import Question
-    from pyplay.executor.cluster.files import ControllerView
-    from pyplay.executor.inherited import WorkerSetup
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.contract.messages import Round
+lazy from pyplay.executor.cluster.files import ControllerView
+lazy from pyplay.executor.inherited import WorkerSetup
+lazy from pyplay.tasks.contract.messages import Round
 
 _MAX_TRIALS = 4  # a reply may lead to the next question: a pattern, its files, their decryption
 

@@ -6,10 +6,12 @@ from __future__ import annotations
 
 import socket
 import ssl
+from collections.abc import Generator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import parse_qsl, urlsplit
+lazy import datetime as dt
 
 import amqp
 import redis
@@ -19,13 +21,10 @@ from kombu.entity import Queue
 from kombu.exceptions import KombuError
 from kombu.transport import TRANSPORT_ALIASES
 from kombu.transport import redis as kombu_redis
+lazy from cryptography import x509
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError
-
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Generator
 
 SERVER_ERRORS = (redis.RedisError, amqp.AMQPError, KombuError, OSError)
 MIN_TIMEOUT = 3
@@ -246,8 +245,6 @@ def connected(app: Any, **options: Any) -> Generator[Any]:
 
 def validity(certificate: str | bytes) -> tuple[dt.datetime, dt.datetime]:
     """Return when a certificate begins and ends. It is a PEM file's first, or DER. Raises OSError, ValueError."""
-    from cryptography import x509  # noqa: PLC0415  # a run needs none of it
-
     if isinstance(certificate, bytes):
         parsed = x509.load_der_x509_certificate(certificate)
     else:

@@ -1,7 +1,5 @@
 """A *session*: one worker process of one run, on a node. It is the pool's worker, with Celery behind its socket."""
 
-from __future__ import annotations
-
 import gc
 import os
 import pickle
@@ -10,16 +8,19 @@ import socket
 import threading
 import time
 from collections import deque
+from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from multiprocessing.connection import Connection
 
 from pyplay.base.diagnostics.bugs import describe_crash
 from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable
 from pyplay.base.portable import name_the_user
 from pyplay.base.source import inputs, limits
 from pyplay.executor.cluster.actions import ForwardedPools
+from pyplay.executor.cluster.bundles import Bundle
 from pyplay.executor.cluster.calls import Peer, compressed, counterparts, expanded
 from pyplay.executor.cluster.environment import adopt
 from pyplay.executor.cluster.files import ControllerView
@@ -32,23 +33,16 @@ from pyplay.executor.cluster.tunnels import WorkerConnector
 from pyplay.executor.cluster.variables import SessionStore, SessionVariables
 from pyplay.executor.cluster.vault import ControllerVault
 from pyplay.executor.frames import FrameReader, frame
+from pyplay.executor.inherited import WorkerSetup
 from pyplay.executor.wire import Bug, PromptRequest, Stopped
 from pyplay.executor.worker import run_worker
 from pyplay.executor.worker_setup import setup_of
 from pyplay.executor.zygote import relax_garbage_collection
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.language.variables import codec
-from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from multiprocessing.connection import Connection
-
-    from pyplay.executor.cluster.bundles import Bundle
-    from pyplay.executor.inherited import WorkerSetup
-    from pyplay.executor.inputs import WorkerInputs
-    from pyplay.language.templating.environment import TemplateEnvironment
-    from pyplay.tasks.contract.messages import Round
+from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.executor.inputs import WorkerInputs
+lazy from pyplay.language.templating.environment import TemplateEnvironment
 
 _READ_SIZE = 1 << 18
 _MAX_CALLS = 4096  # each action plugin may wait for its host

@@ -4,8 +4,6 @@ A session is forked from a *fork server* that has imported the workers' code, so
 with Celery. The node sees only encrypted data.
 """
 
-from __future__ import annotations
-
 import logging
 import multiprocessing
 import os
@@ -16,16 +14,13 @@ from collections import deque
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from multiprocessing.connection import Connection
 
+from pyplay.executor.cluster.responses import Request
 from pyplay.executor.cluster.session import serve
 from pyplay.executor.cluster.store import ContentStore, StoreError
 from pyplay.executor.worker_setup import HOST_ACCESS_MODULES
-
-if TYPE_CHECKING:
-    from multiprocessing.connection import Connection
-
-    from pyplay.executor.cluster.responses import Request
 
 _PRELOADED = ("pyplay.executor.cluster.session", "pyplay.executor.cluster.logins", "pyplay.plugins.api.standard")
 _log = logging.getLogger("pyplay")

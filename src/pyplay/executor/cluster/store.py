@@ -4,22 +4,17 @@ All sessions of the node share them, across runs. They are only a cache, which m
 empties /dev/shm when a user logs out.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import hashlib
 import os
 import shutil
 import time
+from collections.abc import Generator, Iterable
 from contextlib import contextmanager, suppress
+from io import FileIO
 from stat import S_ISDIR
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable
-    from io import FileIO
-    from pathlib import Path
+lazy from pathlib import Path
 
 _MAX_KEPT_BYTES = 256 << 20
 

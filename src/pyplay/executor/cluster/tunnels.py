@@ -1,11 +1,10 @@
 """A *tunnel* is a connection that the controller makes for a worker, such as `local`, and whose streams it relays."""
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.executor.cluster.calls import Shared
@@ -15,12 +14,9 @@ from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.open import Connector
 from pyplay.transport.connection.peer import host_key_of
 from pyplay.transport.shipping.session import LIMITS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.transport.connection.base import BecomeOptions, Completed, Connection, ConnectionOptions
-    from pyplay.transport.connection.ssh.credentials import Credentials
+lazy from pyplay.executor.cluster.logins import ForwardedCredentials
+lazy from pyplay.transport.connection.base import BecomeOptions, Completed, Connection, ConnectionOptions
+lazy from pyplay.transport.connection.ssh.credentials import Credentials
 
 _READ_BYTES = 1 << 18
 
@@ -38,8 +34,6 @@ class WorkerConnector(Connector):
     @cached_property
     def credentials(self) -> Credentials:
         """The controller's SSH configuration, known hosts and keys."""
-        from pyplay.executor.cluster.logins import ForwardedCredentials  # noqa: PLC0415  # imports asyncssh
-
         return ForwardedCredentials(self._relay.login.later, self._own_key)
 
     async def _connect(self, options: ConnectionOptions) -> Connection:

@@ -4,33 +4,25 @@ Before a round, the session gets what is new about its own hosts, and the variab
 It asks for anything about other hosts when a task reads it. Variable files and vars plugins are read here.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from copy import copy
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import Variables
 from pyplay.base.source.text import SourceMap
 from pyplay.executor.cluster.calls import dumps
-from pyplay.executor.cluster.variables import Changes
+from pyplay.executor.cluster.variables import Changes, Reading, Roots
 from pyplay.executor.wire import NewVariables
 from pyplay.language.inventory.members import NO_VARS, Host
-from pyplay.language.templating.views import viewing
-from pyplay.language.variables.log import Delta, LogReader
+from pyplay.language.playbook.model import Play, Role, Task
+from pyplay.language.templating.views import View, viewing
+from pyplay.language.variables.log import Delta, LogEntry, LogReader
 from pyplay.language.variables.store import HOST_LAYERS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.executor.cluster.variables import Reading, Roots
-    from pyplay.executor.inherited import WorkerSetup
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Role, Task
-    from pyplay.language.templating.views import View
-    from pyplay.language.variables.log import LogEntry
-    from pyplay.tasks.contract.messages import Round
+lazy from pyplay.executor.inherited import WorkerSetup
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.tasks.contract.messages import Round
 
 HOLDS_VAULT = b"VaultSecrets"
 """A pickle that holds the vault's passwords has these bytes."""

@@ -6,28 +6,24 @@ A delegate's variables come whole. From `hostvars`, only the variables that a te
 from __future__ import annotations
 
 import pickle
+from collections.abc import Iterator, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import Variables
 from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.views import VIEW
 from pyplay.language.variables import codec
 from pyplay.language.variables.log import Delta
 from pyplay.language.variables.manager import VariableManager
-from pyplay.language.variables.precedence import PRECEDENCE
+from pyplay.language.variables.precedence import PRECEDENCE, Layer
 from pyplay.language.variables.scope import VariableScope
 from pyplay.language.variables.store import Store
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.executor.wire import NewVariables
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.variables.precedence import Layer
-    from pyplay.language.variables.versions import Versions
+from pyplay.language.variables.versions import Versions
+lazy from pyplay.executor.wire import NewVariables
+lazy from pyplay.language.inventory.model import Inventory
 
 Roots = tuple[str, ...]
 """The directories whose `group_vars` and `host_vars` apply."""

@@ -1,15 +1,11 @@
 """Keep the vault's passwords on the controller. A worker has it decrypt each value or file that a task reads."""
 
-from __future__ import annotations
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import inputs
 from pyplay.base.source.vault import Unlocked, VaultSecret, VaultSecrets
 from pyplay.executor.cluster.calls import counterpart, counterparts
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Origin
 
 _UNKNOWN = VaultSecret("", b"")
 

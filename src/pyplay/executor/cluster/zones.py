@@ -1,19 +1,13 @@
 """A *zone* is a network that only some workers can reach. Hosts name theirs in a variable, workers with `--queues`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.base.source import inputs
 from pyplay.tasks.contract.values import variable
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.open import reason_for_system_ssh
-
-if TYPE_CHECKING:
-    from pyplay.base.config.options import RunOptions
-    from pyplay.language.templating.templar import Templar
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.login.target import SshTarget
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.login.target import SshTarget
 
 ZONE = "pyplay_zone"
 DEFAULT_ZONE = "default"

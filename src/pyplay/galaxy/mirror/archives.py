@@ -9,13 +9,10 @@ from __future__ import annotations
 import hashlib
 import zipfile
 import zlib
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 MAX_FILES = 200_000
 MAX_BYTES = 4 << 30

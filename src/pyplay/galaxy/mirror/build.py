@@ -5,29 +5,22 @@ link to a missing file. Published archives are not downloaded again, and partial
 resumed.
 """
 
-from __future__ import annotations
-
 from collections import deque
+from collections.abc import Callable, Iterable
 from concurrent.futures import Future, ThreadPoolExecutor
 from itertools import count
 from threading import Event
-from typing import TYPE_CHECKING
 
 from pyplay.galaxy.context import MAX_CONCURRENT_DOWNLOADS
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.mirror.address import ArchiveName, ProviderAddress
 from pyplay.galaxy.mirror.hashes import archive_hashes
-from pyplay.galaxy.mirror.layout import ProviderArchive, check_archive
+from pyplay.galaxy.mirror.layout import MirrorLayout, ProviderArchive, check_archive
 from pyplay.galaxy.mirror.provider_lock import ProviderLock
 from pyplay.galaxy.mirror.provider_source import ProviderSource
 from pyplay.galaxy.mirror.staging import download_path, lock_mirror, remove_downloads
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.galaxy.mirror.layout import MirrorLayout
-    from pyplay.galaxy.mirror.requirements import ProviderRequirement
-    from pyplay.galaxy.network.watcher import DownloadReporter
+lazy from pyplay.galaxy.mirror.requirements import ProviderRequirement
+lazy from pyplay.galaxy.network.watcher import DownloadReporter
 
 _VERSIONS_AHEAD = 4 * MAX_CONCURRENT_DOWNLOADS
 _DOWNLOADS = "providers"

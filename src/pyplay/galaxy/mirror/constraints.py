@@ -3,15 +3,11 @@
 A pre-release matches only if the constraint names it exactly. Source: Terraform's documentation, "Version Constraints".
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable
+from typing import Any
 
 from pyplay.galaxy.versions import COMPARISONS, Version, padded
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
 
 _CLAUSE = re.compile(
     r"\s*(=|!=|>=|<=|>|<|~>)?\s*([0-9]+)(?:\.([0-9]+))?(?:\.([0-9]+))?(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?\s*",

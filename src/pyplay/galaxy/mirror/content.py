@@ -9,17 +9,19 @@ from __future__ import annotations
 
 import shutil
 import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.choice import select_content
+from pyplay.galaxy.context import FetchContext, StagedContent
 from pyplay.galaxy.errors import ContentError
-from pyplay.galaxy.lock import mirror_name, mirror_versions
+from pyplay.galaxy.lock import LockEntries, LockEntry, mirror_name, mirror_versions
 from pyplay.galaxy.metadata import requires_ansible, role_dependencies, role_root, sha256_of
 from pyplay.galaxy.mirror.content_source import PLATFORM, directory_of
 from pyplay.galaxy.mirror.documents import Package, index_document, packages_document, read_index, read_packages
@@ -35,18 +37,19 @@ from pyplay.galaxy.mirror.staging import (
     remove_files,
     write_document,
 )
-from pyplay.galaxy.names import DEFAULT_HOST, ContentAddress, ContentKind, SourceType, address_of, is_collection_name
+from pyplay.galaxy.names import (
+    DEFAULT_HOST,
+    ContentAddress,
+    ContentKind,
+    Requirement,
+    SourceType,
+    address_of,
+    is_collection_name,
+)
 from pyplay.galaxy.pack import pack_role
 from pyplay.galaxy.site import ROLES, Archive, documents, role_documents
 from pyplay.galaxy.unpack import unpack
 from pyplay.galaxy.versions import is_numbered, is_tag, tag_order
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.galaxy.context import FetchContext, StagedContent
-    from pyplay.galaxy.lock import LockEntries, LockEntry
-    from pyplay.galaxy.names import Requirement
 
 _API_INDEX = "api/index.json"
 

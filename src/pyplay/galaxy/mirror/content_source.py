@@ -4,12 +4,11 @@ A collection's `VERSION.json` also lists its dependencies and signatures. Terraf
 keys, but clients ignore unknown keys.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote, unquote, urljoin, urlsplit
 
 from pyplay.base.source.shapes import is_list, is_map
@@ -19,16 +18,10 @@ from pyplay.galaxy.mirror.documents import read_index, read_packages
 from pyplay.galaxy.mirror.history import default_version, read_history
 from pyplay.galaxy.mirror.layout import CONTENT
 from pyplay.galaxy.mirror.network import NetworkMirror
-from pyplay.galaxy.names import ContentKind
+from pyplay.galaxy.names import ContentAddress, ContentKind
 from pyplay.galaxy.network.urls import display_url, resolve_link
-from pyplay.galaxy.server import Release, download_release
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.galaxy.names import ContentAddress
-    from pyplay.galaxy.network.web import Web
-    from pyplay.galaxy.server import Progress
+from pyplay.galaxy.server import Progress, Release, download_release
+lazy from pyplay.galaxy.network.web import Web
 
 PLATFORM = "any"
 _SCHEMES = ("h1:", "zh:")

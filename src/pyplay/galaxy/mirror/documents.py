@@ -6,20 +6,17 @@ Source: the provider network mirror protocol.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping
+from typing import Any
 from urllib.parse import unquote
+lazy from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.mirror.address import is_platform
 from pyplay.galaxy.versions import is_tag, is_version
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from pathlib import Path
-
-    from pyplay.galaxy.mirror.history import History
+lazy from pyplay.galaxy.mirror.history import History
 
 
 @dataclass(frozen=True, slots=True)

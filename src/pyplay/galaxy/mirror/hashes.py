@@ -7,22 +7,16 @@ occurrence.
 Source: the provider network mirror protocol; Terraform's documentation of its lock file.
 """
 
-from __future__ import annotations
-
 import hashlib
 from base64 import b64encode
+from collections.abc import Collection, Iterable
 from operator import attrgetter
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from pyplay.base.source.diagnostic_text import escape
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.metadata import sha256_of
 from pyplay.galaxy.mirror.archives import read_entries
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-    from pathlib import Path
-
 
 _SUPPORTED_SCHEMES = ("h1:", "zh:")
 

@@ -5,15 +5,12 @@ A role's `index.json` records it: `{"versions": {"0-3fa9c1d2e4b7": {"branch": "m
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
 
 from pyplay.base.source.shapes import is_map
 from pyplay.galaxy.versions import is_numbered, newest_role
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.galaxy.context import Commit
+lazy from pyplay.galaxy.context import Commit
 
 _DEFAULT_BRANCHES = ("", "HEAD", "main", "master")
 

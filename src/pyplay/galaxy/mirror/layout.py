@@ -6,8 +6,9 @@ no broken links: first an archive, then its `VERSION.json`, and then `index.json
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import nullcontext
-from typing import TYPE_CHECKING
+from pathlib import Path
 from urllib.parse import quote
 
 from pyplay.base.dataclass import dataclass
@@ -20,11 +21,6 @@ from pyplay.galaxy.mirror.documents import Package, index_document, packages_doc
 from pyplay.galaxy.mirror.hashes import archive_hashes, check_hashes, hashes_conflict
 from pyplay.galaxy.mirror.retention import newest
 from pyplay.galaxy.mirror.staging import copy_file, lock_mirror, move_file, read_document, remove_files, write_document
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
-    from pathlib import Path
-
 
 CONTENT = "content"
 """The directory in a mirror that holds roles and collections.

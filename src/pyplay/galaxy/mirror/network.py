@@ -3,24 +3,19 @@
 The mirror's base URL is only a prefix for other URLs. It is never requested itself, and there is no service discovery.
 """
 
-from __future__ import annotations
-
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
 from pyplay.galaxy.errors import ContentError, NotFoundError
+from pyplay.galaxy.mirror.address import ProviderAddress
 from pyplay.galaxy.mirror.documents import Package, parse_package, read_archives, read_index
 from pyplay.galaxy.mirror.hashes import check_hashes, check_listed
 from pyplay.galaxy.mirror.provider_source import no_platform_error
 from pyplay.galaxy.network.urls import checked_url, display_url, resolve_link
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from pyplay.galaxy.mirror.address import ProviderAddress
-    from pyplay.galaxy.network.web import Web
-    from pyplay.galaxy.server import Progress
+lazy from pyplay.galaxy.network.web import Web
+lazy from pyplay.galaxy.server import Progress
 
 _HELP = "write https://HOST/PATH/"
 

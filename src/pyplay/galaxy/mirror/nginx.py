@@ -1,16 +1,11 @@
 """Generate the nginx configuration that serves a mirror in the same way as `pyplay mirror serve`."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from pyplay.galaxy.mirror.layout import CONTENT
 from pyplay.galaxy.mirror.staging import lock_mirror, write_text
 from pyplay.galaxy.site import NO_ROLE, ROLES, ROLES_API
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 DEFAULT_PREFIX = "/providers/"
 

@@ -4,25 +4,18 @@ The lock has one entry for every platform of each chosen version. The hashes are
 no archive has to be downloaded to write the lock.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Origin
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.lock import LockedProvider
 from pyplay.galaxy.mirror.constraints import version_sort_key
 from pyplay.galaxy.mirror.hashes import check_listed, hashes_conflict
-from pyplay.galaxy.mirror.provider_source import no_platform_error
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.galaxy.mirror.address import ProviderAddress
-    from pyplay.galaxy.mirror.network import NetworkMirror
-    from pyplay.galaxy.mirror.provider_source import ProviderSource
-    from pyplay.galaxy.mirror.requirements import ProviderRequirement
+from pyplay.galaxy.mirror.provider_source import ProviderSource, no_platform_error
+lazy from pyplay.galaxy.mirror.address import ProviderAddress
+lazy from pyplay.galaxy.mirror.network import NetworkMirror
+lazy from pyplay.galaxy.mirror.requirements import ProviderRequirement
 
 
 class ProviderLock:

@@ -1,17 +1,12 @@
 """The interface of provider sources. It is implemented for other mirrors, registries and directories of zips."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Protocol
+from collections.abc import Iterable
+from typing import Protocol
+lazy from pathlib import Path
 
 from pyplay.galaxy.errors import ContentError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
-
-    from pyplay.galaxy.mirror.address import ProviderAddress
-    from pyplay.galaxy.server import Progress
+lazy from pyplay.galaxy.mirror.address import ProviderAddress
+lazy from pyplay.galaxy.server import Progress
 
 
 class ProviderSource(Protocol):

@@ -9,27 +9,22 @@ from __future__ import annotations
 import re
 import subprocess
 import tempfile
+from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError, NotFoundError
-from pyplay.galaxy.mirror.address import OPENTOFU_HOST, is_platform
+from pyplay.galaxy.mirror.address import OPENTOFU_HOST, ProviderAddress, is_platform
 from pyplay.galaxy.mirror.provider_source import no_platform_error
 from pyplay.galaxy.network.cli_config import cli_config_paths, read_cli_config
 from pyplay.galaxy.network.urls import checked_url, display_url, resolve_link
-from pyplay.galaxy.server import as_mapping, mappings_in
+from pyplay.galaxy.server import Progress, as_mapping, mappings_in
 from pyplay.galaxy.versions import is_version, padded
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.galaxy.mirror.address import ProviderAddress
-    from pyplay.galaxy.network.web import HttpWeb
-    from pyplay.galaxy.server import Progress
+lazy from pyplay.galaxy.network.web import HttpWeb
 
 _SERVICE = "providers.v1"
 _SUM = re.compile(r"\s*([0-9a-fA-F]{64})\s+\*?(\S+)", re.ASCII)

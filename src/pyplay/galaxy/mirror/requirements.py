@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import platform as machine
+from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Diagnostic, Origin
@@ -13,20 +14,15 @@ from pyplay.base.source import inputs
 from pyplay.base.source.as_typed import in_requirements
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of, origin_of_key
-from pyplay.base.source.yaml import load_file
+from pyplay.base.source.yaml import OnWarning, load_file
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.mirror.address import DEFAULT_HOST, OPENTOFU_HOST, ProviderAddress, is_platform, read_address
 from pyplay.galaxy.mirror.constraints import Constraint
 from pyplay.galaxy.mirror.network import base_url
+from pyplay.galaxy.names import Requirement
 from pyplay.galaxy.network.cli_config import read_cli_config
 from pyplay.galaxy.requirements import read_requirements, unknown_keys
 from pyplay.galaxy.versions import is_version
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.source.yaml import OnWarning
-    from pyplay.galaxy.names import Requirement
 
 KEY, ALL = "providers", "all"
 _KEYS = ("address", "versions", "newest", "platforms", "source", "unverified", "clients", "lock_file")

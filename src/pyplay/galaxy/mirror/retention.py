@@ -3,20 +3,15 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.galaxy.errors import ContentError
-from pyplay.galaxy.mirror.history import default_version
+from pyplay.galaxy.mirror.history import History, default_version
 from pyplay.galaxy.names import ContentKind
 from pyplay.galaxy.resolve import VersionRequirement, resolve
 from pyplay.galaxy.versions import ANY, Range, is_numbered, is_release, tag_order
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.galaxy.mirror.history import History
 
 
 def newest(versions: Sequence[str], keep: int, history: History) -> set[str]:

@@ -3,24 +3,20 @@
 Source: RFC 9110, sections 8.8.3 (ETag), 13.1.2 (If-None-Match), 14.2 (Range).
 """
 
-from __future__ import annotations
-
 import os
 import re
 import socket
 import ssl
+from collections.abc import Callable
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import TYPE_CHECKING, Any, BinaryIO
+from pathlib import Path
+from typing import Any, BinaryIO
 from urllib.parse import parse_qs, unquote, urlsplit
 
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.mirror.layout import CONTENT
 from pyplay.galaxy.site import NO_ROLE, ROLES, ROLES_API
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
 
 _RANGE = re.compile(r"bytes=([0-9]{0,18})-([0-9]{0,18})", re.ASCII)
 _CONTENT_TYPES = {".json": "application/json", ".zip": "application/zip"}

@@ -1,21 +1,17 @@
 """Change a mirror's files atomically, so that the mirror can be served while it is being updated."""
 
-from __future__ import annotations
-
 import fcntl
 import hashlib
 import json
 import os
 import shutil
 import tempfile
+from collections.abc import Generator, Iterable
 from contextlib import contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.galaxy.errors import ContentError
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable
 
 _LOCK_FILE, _STAGE_PREFIX, _DOWNLOADS_PREFIX = ".pyplay-mirror.lock", ".pyplay-stage-", ".pyplay-downloads"
 

@@ -1,21 +1,14 @@
 """A directory of zips as a provider source."""
 
-from __future__ import annotations
-
 import shutil
+from collections.abc import Callable
 from functools import cache
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from pyplay.galaxy.errors import ContentError, NotFoundError
-from pyplay.galaxy.mirror.address import read_archive_name
+from pyplay.galaxy.mirror.address import ProviderAddress, read_archive_name
 from pyplay.galaxy.mirror.provider_source import no_platform_error
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
-
-    from pyplay.galaxy.mirror.address import ProviderAddress
-    from pyplay.galaxy.server import Progress
+lazy from pyplay.galaxy.server import Progress
 
 
 class ZipDirectory:

@@ -11,8 +11,9 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PlaybookError
@@ -20,9 +21,6 @@ from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.decoding import decode_utf8
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.galaxy.errors import ContentError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 MAX_BYTES = 1 << 20
 _MAX_DEPTH = 20

@@ -12,17 +12,15 @@ from __future__ import annotations
 import netrc
 import re
 from base64 import b64encode
+from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Origin
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.cli_config import cli_config_paths, home_of, opentofu_directory, read_cli_config
 from pyplay.galaxy.network.urls import host_key
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 _PREFIX = "TF_TOKEN_"
 _HOST = re.compile(r"(?P<host>[^:/@\s]+)(?P<port>:[0-9]{1,5})?")

@@ -5,8 +5,6 @@ A partial download `NAME` has a companion file, `NAME.resume`. The companion hol
 Source: RFC 9110, sections 8.8 (validators), 13.1.5 (If-Range) and 14.
 """
 
-from __future__ import annotations
-
 import errno
 import gzip
 import hashlib
@@ -15,19 +13,17 @@ import json
 import re
 import time
 import zlib
+from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import contextmanager
 from email.utils import parsedate_to_datetime
-from typing import TYPE_CHECKING, Any, BinaryIO
+from typing import Any, BinaryIO
+lazy from pathlib import Path
+
+from urllib3 import BaseHTTPResponse
 
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.retries import SlowError
 from pyplay.galaxy.network.urls import display_url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator, Mapping
-    from pathlib import Path
-
-    from urllib3 import BaseHTTPResponse
 
 CHUNK = 1 << 18
 MIN_BYTES_PER_SECOND = 1 << 10

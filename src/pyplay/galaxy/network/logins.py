@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import threading
 import time
-from typing import TYPE_CHECKING, Protocol
+from collections.abc import Callable, Mapping
+from typing import Protocol
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.shortening import shorten
@@ -15,11 +16,7 @@ from pyplay.base.source.shapes import is_map
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.credentials import bearer
 from pyplay.galaxy.network.urls import display_url, host_key, may_send_secrets, origin_of_url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.galaxy.network.web import HttpWeb
+lazy from pyplay.galaxy.network.web import HttpWeb
 
 _DEFAULT_CLIENT = "cloud-services"  # the client for which Red Hat's SSO issues offline tokens
 _SERVICE_SCOPE = "api.console"  # what ansible-galaxy asks for, so that Automation Hub accepts a service account

@@ -12,19 +12,16 @@ import http.client
 import socket
 import ssl
 import time
+from collections.abc import Callable, Mapping
 from contextlib import closing
 from email.utils import parsedate_to_datetime
-from typing import TYPE_CHECKING
+
+from urllib3 import BaseHTTPResponse
 
 from pyplay.base.dataclass import dataclass
 from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.galaxy.network.transport import CONNECTION_ERRORS, StatusError, cause_of, proxy_for
 from pyplay.galaxy.network.urls import display_url, host_key, origin_of_url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from urllib3 import BaseHTTPResponse
 
 ATTEMPTS, RATE_LIMITED_ATTEMPTS = 5, 8  # without Retry-After, the waits add up to 15 s and 127 s
 LONGEST_WAIT = 120.0

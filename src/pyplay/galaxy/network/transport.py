@@ -6,27 +6,22 @@ urllib3 makes each request, but does not follow redirects. It would follow one t
 long that is, and keep the first URL's proxy.
 """
 
-from __future__ import annotations
-
 import http.client
 import re
 import ssl
 import threading
 from base64 import b64encode
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 from urllib.parse import unquote, urlsplit
 from urllib.request import getproxies, proxy_bypass
 
 import urllib3
+from urllib3 import BaseHTTPResponse
 from urllib3.exceptions import HTTPError, InsecureRequestWarning, LocationValueError, ProxyError
 
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.network.urls import checked_url, display_url, may_send_secrets, origin_of_url, resolve_link
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from urllib3 import BaseHTTPResponse
 
 MAX_REDIRECTS = 5
 CONNECTION_ERRORS = (OSError, HTTPError, http.client.HTTPException)

@@ -1,18 +1,12 @@
 """Validate request URLs, format them for display, and derive their credential keys."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
-from urllib.parse import quote, urljoin, urlsplit, urlunsplit
+from urllib.parse import SplitResult, quote, urljoin, urlsplit, urlunsplit
 
 from pyplay.base.addresses import shown_address
 from pyplay.base.shortening import shorten
 from pyplay.base.source.diagnostic_text import escape
 from pyplay.galaxy.errors import ContentError
-
-if TYPE_CHECKING:
-    from urllib.parse import SplitResult
 
 _DEFAULT_PORTS = {"https": 443, "http": 80}
 _FORBIDDEN_CHARACTERS = re.compile(r"[\x00-\x20\x7f\\]")

@@ -1,12 +1,7 @@
 """Download progress reporting."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from threading import Lock
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 class DownloadReporter:

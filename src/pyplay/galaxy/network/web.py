@@ -1,13 +1,15 @@
 """Fetch JSON documents and archives with retries and size limits, without leaking credentials."""
 
-from __future__ import annotations
-
 import io
 import json
 import time
+from collections.abc import Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 from urllib.parse import urlencode
+lazy from pathlib import Path
+
+from urllib3 import BaseHTTPResponse
 
 from pyplay.base.source.diagnostic_text import escape
 from pyplay.galaxy.errors import ContentError
@@ -15,12 +17,6 @@ from pyplay.galaxy.network.download import Download, chunks, unpacking
 from pyplay.galaxy.network.retries import RetryPolicy
 from pyplay.galaxy.network.transport import StatusError, Transport, check_encrypted
 from pyplay.galaxy.network.urls import display_url
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
-
-    from urllib3 import BaseHTTPResponse
 
 MAX_JSON = 32 << 20
 MAX_ARCHIVE = 4 << 30

@@ -4,25 +4,20 @@ A page holds its data as JSON, and its script shows that with `textContent` only
 no other script or style, and no request.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import html
 import json
+from collections.abc import Iterable
 from datetime import UTC, datetime
 from importlib.resources import files
 from string import Template
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.history.status_text import hosts_by_worst_state, not_started_lines, notes, table_lines
 from pyplay.history.text import LOCKED, show_lines
 from pyplay.ledger.resources.model import kind_name
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.history.queries import Document
+lazy from pyplay.history.queries import Document
 
 
 def report_page(run: Document) -> str:

@@ -2,8 +2,6 @@
 
 # ruff: noqa: PTH113, PTH118, PTH119, PTH120, PTH123, PTH207  # every run gets here, and pathlib is slow to import
 
-from __future__ import annotations
-
 import os
 from glob import escape, glob
 

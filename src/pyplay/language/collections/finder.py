@@ -10,9 +10,12 @@ from __future__ import annotations
 
 import os
 import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy import yaml
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import PlaybookError
@@ -22,11 +25,8 @@ from pyplay.base.source.decoding import decode, to_utf8
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.collections.ansible_package import package_directories
 from pyplay.remote.module_utils.core_version import COMPATIBLE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
-
-    from pyplay.base.config.settings import Settings
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.collections.requires import is_satisfied, read_requirement
 
 COLLECTIONS_PACKAGE = "ansible_collections"
 """The name of the directory that holds collections as NAMESPACE/NAME. It is also their top-level Python package."""
@@ -87,8 +87,6 @@ class Collection:
         path = os.path.join(self.path, "meta", "runtime.yml")
         if not inputs.is_file(path):
             return {}
-        import yaml  # noqa: PLC0415  # workers rarely need it
-
         text = to_utf8(inputs.read_bytes(path)).decode(errors="replace")
         try:
             data: Any = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506  # both are safe
@@ -103,8 +101,6 @@ class Collection:
         path = os.path.join(self.path, "meta", "runtime.yml")
         if not inputs.is_file(path):
             return None
-        from pyplay.language.collections.requires import is_satisfied, read_requirement  # noqa: PLC0415
-
         requirement = read_requirement(decode(inputs.read_bytes(path), path))
         try:
             if is_satisfied(requirement, version):

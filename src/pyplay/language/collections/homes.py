@@ -6,12 +6,12 @@ names, callers search the installed collections.
 Source: the indexes of the collections' documentation.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from pyplay.base.diagnostics.suggest import shell_word
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
+lazy from pyplay.language.collections import names as tables
+lazy from pyplay.language.collections.names import DROPPED
 
 ACTION_GROUPS = {
     "acme": "community.crypto.acme",
@@ -29,8 +29,6 @@ ACTION_GROUPS = {
 
 @cache
 def _full_names(kind: str) -> dict[str, str]:
-    from pyplay.language.collections import names as tables  # noqa: PLC0415  # most runs use only built-in or full names
-
     names = {name: f"{home}.{name}" for home, words in tables.KINDS.get(kind, {}).items() for name in words.split()}
     for home, words in tables.RENAMED_MODULES.items() if kind == "modules" else ():
         names.update((old, f"{home}.{new}") for old, new in (word.split("=") for word in words.split()))
@@ -68,8 +66,6 @@ def home_hint(kind: str, name: str) -> str:
 
 def _requirement(kind: str, name: str) -> str:
     """Return the collection of the full name `name` as a shell word, without the versions that have dropped it."""
-    from pyplay.language.collections.names import DROPPED  # noqa: PLC0415  # only for an error
-
     collection, short = ".".join(name.split(".")[:2]), name.rpartition(".")[2]
     word = short if kind == "modules" else f"{kind}/{short}"
     limit = next((f":<{major}" for major, words in DROPPED.get(collection, {}).items() if word in words.split()), "")

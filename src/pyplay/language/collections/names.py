@@ -1,7 +1,5 @@
 """The data behind `homes`: for each kind of plugin, the short names that each collection provides."""
 
-from __future__ import annotations
-
 _MODULES = {
     "ansible.posix": """
         acl at authorized_key firewalld firewalld_info mount patch seboolean selinux synchronize sysctl

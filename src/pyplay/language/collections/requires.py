@@ -4,9 +4,9 @@ The requirement is a list of clauses such as `>=2.15.0,<2.22`, all of which must
 Source: PEP 440, "Version specifiers"; the Ansible documentation, "Collection structure".
 """
 
-from __future__ import annotations
-
 import re
+
+lazy from packaging.specifiers import InvalidSpecifier, Specifier
 
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 
@@ -32,8 +32,6 @@ def _meets_clause(clause: str, version: str) -> bool:
     # Nearly all collections name only a minimum. Importing `packaging` for that would add 30 ms to their runs.
     if minimum := _MINIMUM.fullmatch(clause):
         return [*map(int, version.split("."))] >= [*map(int, minimum[1].split("."))]
-    from packaging.specifiers import InvalidSpecifier, Specifier  # noqa: PLC0415
-
     try:
         return Specifier(clause).contains(version)
     except InvalidSpecifier as error:

@@ -4,17 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import Variables
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.inventory.fragment import Fragment
-    from pyplay.language.inventory.model import Inventory
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.source.vault import VaultSecrets
+lazy from pyplay.language.inventory.fragment import Fragment
+lazy from pyplay.language.inventory.model import Inventory
 
 Render = Callable[[Any, Mapping[str, Any]], Any]
 """A function that renders a template with the given variables and returns a native value. Raises AuthorError."""

@@ -3,29 +3,22 @@
 Source: the documentation and output of `ansible-inventory`.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.combining import combine_layers
-from pyplay.base.source.shapes import as_list, as_mapping
+from pyplay.base.source.shapes import Result, Variables, as_list, as_mapping
 from pyplay.base.source.text import Trusted
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
-from pyplay.language.inventory.layers import host_layers
+from pyplay.language.inventory.layers import Layer, VarsSource, host_layers
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Result, Variables
-    from pyplay.language.inventory.layers import Layer, VarsSource
-    from pyplay.language.inventory.members import Group, Host
-    from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.inventory.members import Group, Host
+lazy from pyplay.language.inventory.model import Inventory
 
 
 class InventoryView:

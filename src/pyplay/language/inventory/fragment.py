@@ -6,23 +6,19 @@ A parser either returns a complete Fragment or raises an error. A broken source 
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import InventoryError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import limits
 from pyplay.base.source.reads import restricts_data, who_may_set
 from pyplay.base.source.reserved import RESERVED
 from pyplay.base.source.text import SourceMap, mark_trusted, origin_of
 from pyplay.language.inventory.members import NO_VARS
-from pyplay.language.inventory.model import merge_vars
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.inventory.model import Inventory
+from pyplay.language.inventory.model import Inventory, merge_vars
 
 
 def check_host_count(count: int) -> None:

@@ -3,27 +3,21 @@
 Source: the documentation of Ansible's `generator` inventory plugin.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from itertools import product
 from math import prod
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source import limits
 from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.shapes import as_list, as_mapping
+from pyplay.base.source.shapes import Variables, as_list, as_mapping
 from pyplay.base.source.text import SourceMap, origin_of, origin_of_key
 from pyplay.language.inventory.fragment import Fragment, GroupPart
 from pyplay.language.inventory.ranges import MAX_NAMES
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.inventory.context import ParseContext, Render
+lazy from pyplay.language.inventory.context import ParseContext, Render
 
 _OPTIONS = ("plugin", "hosts", "layers", "use_extra_vars")
 

@@ -6,14 +6,10 @@ In a large inventory, most hosts have no variables and are in the same groups as
 
 from __future__ import annotations
 
-from collections.abc import MutableMapping
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable, Iterator, KeysView, MutableMapping, Sequence
 
 from pyplay.base.dataclass import dataclass
 from pyplay.language.inventory.members import NO_VARS, Host
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, KeysView, Sequence
 
 
 @dataclass(frozen=True, slots=True, eq=False)

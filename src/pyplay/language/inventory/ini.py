@@ -6,11 +6,12 @@ Host lines are split as a shell would split them. A value is a Python literal if
 otherwise.
 """
 
-from __future__ import annotations
-
 import re
 import warnings
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Collection, Iterable
+from typing import Any, cast
+lazy import ast
+lazy from copy import deepcopy
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import InventoryError
@@ -22,10 +23,6 @@ from pyplay.base.source.shapes import as_mapping
 from pyplay.base.source.text import SourceList, SourceMap, Trusted
 from pyplay.language.inventory.fragment import Fragment, GroupPart
 from pyplay.language.inventory.ranges import HostRangeError, expand_host
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
 
 _SECTION = re.compile(r"\[([^:\]\s]+)(?::(\w+))?\]\s*(?:#.*)?\Z")
 _GROUP_NAME = re.compile(r"([^:\]\s#]+)\s*(?:#.*)?\Z")
@@ -65,8 +62,6 @@ def _copy_variables(variables: SourceMap) -> SourceMap:
     copied = SourceMap(variables, variables.origin, variables.key_origins)
     for key, value in variables.items():
         if isinstance(value, SourceList | SourceMap):
-            from copy import deepcopy  # noqa: PLC0415  # few variables are lists
-
             copied[key] = deepcopy(value)
     return copied
 
@@ -327,8 +322,6 @@ def parse_value(text: str, origin: Origin) -> Any:
 
 
 def _literal(text: str) -> Any:
-    import ast  # noqa: PLC0415  # most values are text and numbers
-
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
         try:

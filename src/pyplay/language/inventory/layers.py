@@ -6,14 +6,11 @@ the layers of their groups.
 Source: Ansible documentation, "Understanding variable precedence", levels 3 to 10.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
-if TYPE_CHECKING:
-    from pyplay.language.inventory.members import Group, Host
-    from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.inventory.members import Group, Host
+lazy from pyplay.language.inventory.model import Inventory
 
 Layer = Mapping[str, Any]
 

@@ -3,12 +3,11 @@
 Source: Ansible user guide, "Using multiple inventory sources", and the settings of section `inventory`.
 """
 
-from __future__ import annotations
-
 import os
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import deprecated
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError
@@ -19,18 +18,11 @@ from pyplay.base.source.paths import similar_file_hint, suffix
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.reserved import RESERVED, reserved_variable
 from pyplay.base.source.shapes import Variables
-from pyplay.language.inventory.context import ParseContext
+from pyplay.base.source.vault import VaultSecrets
+from pyplay.language.inventory.context import ParseContext, Render, SourceParser
 from pyplay.language.inventory.model import INVALID_IN_GROUP_NAMES, LOCALHOST_NAMES, Inventory
 from pyplay.language.inventory.parsers import NO_PLUGIN_KEY, SELF_MARKING_PARSERS, find_parser, is_program
 from pyplay.language.inventory.varfiles import VarsFiles
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Variables
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.inventory.context import Render, SourceParser
 
 _DEFAULT_SOURCE = "/etc/ansible/hosts"
 _VARS_DIRS = ("group_vars", "host_vars", "vars_plugins")

@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 from dataclasses import field
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.text import SourceMap
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.source.shapes import Variables
 
 NO_VARS: Mapping[str, Any] = MappingProxyType({})
 """The mapping shared by all hosts without variables; see `Host.own_vars`."""

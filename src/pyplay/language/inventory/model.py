@@ -4,11 +4,10 @@ Hosts and groups refer to each other by name, not by reference. This keeps pickl
 controller sends the inventory to the workers. It also means that one host or group can be copied without the rest.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterable, Mapping
 from itertools import pairwise, product
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.settings import GROUP_PRECEDENCE
 from pyplay.base.diagnostics.cycles import cycle_notes, format_cycle
@@ -21,12 +20,7 @@ from pyplay.base.source.text import SourceMap, Trusted
 from pyplay.language.inventory.hosts import Hosts, HostStub
 from pyplay.language.inventory.members import NO_VARS, Group, Host
 from pyplay.language.inventory.packing import pack, unpack
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.inventory.varfiles import VarsFiles
+lazy from pyplay.language.inventory.varfiles import VarsFiles
 
 LOCALHOST_NAMES = ("localhost", "127.0.0.1", "::1")
 """Names that stand for the controller when the inventory has no such host."""

@@ -6,18 +6,14 @@ to hosts by number, and shared attributes are stored once.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.text import SourceMap
 from pyplay.language.inventory.hosts import Hosts, HostStub
 from pyplay.language.inventory.members import NO_VARS, Group, Host
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.shapes import Variables
-    from pyplay.base.source.text import SourceMap
+lazy from pyplay.base.source.shapes import Variables
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Callable
 from dataclasses import replace
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import tomllib
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.encodings import HEAD_SIZE
@@ -20,11 +22,12 @@ from pyplay.base.source.yaml import load_text, read_text
 from pyplay.language.collections.homes import home_hint
 from pyplay.language.inventory.fragment import Fragment, check_host_count
 from pyplay.language.inventory.ranges import HostRangeError, count_range_names, expand_host, is_ipv6, split_port
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.inventory.context import ParseContext, SourceParser
+lazy from pyplay.language.inventory.context import ParseContext, SourceParser
+lazy from pyplay.language.inventory.generator import parse_generator
+lazy from pyplay.language.inventory.ini import parse_ini
+lazy from pyplay.language.inventory.script import run_script
+lazy from pyplay.language.inventory.tree import parse_tree
+lazy from pyplay.language.inventory.trust import trusted
 
 NO_PLUGIN_KEY = "no-plugin-key"
 """The error code for a file that is not a plugin configuration."""
@@ -114,8 +117,6 @@ def is_program(source: str) -> bool:
 
 
 def _parse_script(source: str, context: ParseContext) -> Fragment:
-    from pyplay.language.inventory.script import run_script  # noqa: PLC0415  # few inventories are programs
-
     return run_script(source, context.on_warning, vault=context.vault)
 
 
@@ -136,8 +137,6 @@ def _parse_yaml(source: str, context: ParseContext) -> Fragment:
             "a file with a 'plugin' key is a plugin configuration, not an inventory",
             origin_of_key(data, "plugin", source),
         )
-    from pyplay.language.inventory.tree import parse_tree  # noqa: PLC0415
-
     return parse_tree(data, source, context.on_warning, merging=context.inventory.merging)
 
 
@@ -155,8 +154,6 @@ def _parse_ini(source: str, context: ParseContext) -> Fragment:
         context.on_warning(replace(stray, message=message, severity=Severity.WARNING))
     for warning in (warnings := pasted.in_ini(text, source)):
         context.on_warning(warning)
-    from pyplay.language.inventory.ini import parse_ini  # noqa: PLC0415
-
     try:
         return parse_ini(text, source, earlier=context.inventory.groups, merging=context.inventory.merging)
     except InventoryError as error:
@@ -171,8 +168,6 @@ def _is_toml(source: str, _context: ParseContext) -> bool:
 
 
 def _parse_toml(source: str, context: ParseContext) -> Fragment:
-    import tomllib  # noqa: PLC0415  # few inventories are TOML
-
     text, _secret = _text(source, context)
     require_utf8(text, source, comment=HASH_COMMENT)
     try:
@@ -181,9 +176,6 @@ def _parse_toml(source: str, context: ParseContext) -> Fragment:
         raise _error(f"invalid TOML: {error}", Origin(source)) from error
     if "plugin" in data:
         raise _error("a file with a 'plugin' key is a plugin configuration, not an inventory", Origin(source))
-    from pyplay.language.inventory.tree import parse_tree  # noqa: PLC0415
-    from pyplay.language.inventory.trust import trusted  # noqa: PLC0415
-
     return parse_tree(
         trusted(data, Origin(source), context.vault),
         source,
@@ -227,8 +219,6 @@ def _config(source: str, name: str, context: ParseContext) -> SourceMap:
 
 
 def _parse_generator(source: str, context: ParseContext) -> Fragment:
-    from pyplay.language.inventory.generator import parse_generator  # noqa: PLC0415  # rarely needed
-
     return parse_generator(_config(source, "generator", context), source, context)
 
 

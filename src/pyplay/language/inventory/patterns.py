@@ -3,13 +3,12 @@
 Source: Ansible user guide, "Patterns: targeting hosts and groups".
 """
 
-from __future__ import annotations
-
 import re
 import warnings
+from collections.abc import Callable, Container, Sequence
 from contextlib import suppress
 from itertools import chain
-from typing import TYPE_CHECKING
+lazy from fnmatch import translate
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import InventoryError, PlaybookError
@@ -19,14 +18,10 @@ from pyplay.base.source import inputs, read_log
 from pyplay.base.source.decoding import decode_utf8
 from pyplay.base.source.text import origin_of
 from pyplay.language.inventory.ranges import is_ipv6, split_port
+lazy from pyplay.language.inventory.members import Host
+lazy from pyplay.language.inventory.model import Inventory
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Sequence
-
-    from pyplay.language.inventory.members import Host
-    from pyplay.language.inventory.model import Inventory
-
-    OnWarning = Callable[[Diagnostic], None]
+type OnWarning = Callable[[Diagnostic], None]
 
 _SEPARATING_COMMA = r",(?![0-9]*\})"  # not the comma in a regex quantifier such as {1,2}
 _PARTS = r"(?:[^\s:\[\]]|\[[^\]]*\])+"
@@ -318,8 +313,6 @@ class _Matcher:
         if text.startswith("~"):
             source = text[1:]
         else:
-            from fnmatch import translate  # noqa: PLC0415  # few patterns have wildcards
-
             source = translate(text)
         try:
             with warnings.catch_warnings(action="ignore", category=FutureWarning):  # about sets such as `[[0]`

@@ -3,17 +3,13 @@
 Source: Ansible user guide, "Adding ranges of hosts" and "Non-standard SSH ports".
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from contextlib import suppress
 from math import prod
-from typing import TYPE_CHECKING
+lazy from ipaddress import AddressValueError, IPv6Address
 
 from pyplay.base.source import limits
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 MAX_NAMES = 100_000
 """The maximum size of a host range. A larger range is probably a typo, and could exhaust memory."""
@@ -39,8 +35,6 @@ def is_ipv6(text: str) -> bool:
     """Whether `text` is a bare IPv6 address (a zone such as `%eth0` included)."""
     if text.count(":") < 2:
         return False
-    from ipaddress import AddressValueError, IPv6Address  # noqa: PLC0415  # few host names get this far
-
     try:
         IPv6Address(text)
     except AddressValueError:

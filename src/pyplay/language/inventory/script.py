@@ -3,13 +3,11 @@
 Source: Ansible developer guide, "Developing dynamic inventory", "Inventory script conventions".
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
@@ -17,14 +15,10 @@ from pyplay.base.source import inputs
 from pyplay.base.source.decoding import explain_failed_start
 from pyplay.base.source.shapes import as_list, as_mapping
 from pyplay.base.source.text import SourceMap
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.language.inventory.fragment import Fragment, GroupPart
 from pyplay.language.inventory.model import merge_vars
 from pyplay.language.inventory.trust import plain, trusted
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.vault import VaultSecrets
 
 _PROFILE = "inventory_legacy"
 _GROUP_KEYS = ("hosts", "vars", "children")

@@ -1,22 +1,17 @@
 """The output of `pyplay inventory`."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, Any, Literal
+from collections.abc import Callable, Mapping
+from typing import Any, Literal
 
 import yaml
+lazy import tomli_w
 
 from pyplay.base.source.shapes import as_list, as_mapping
 from pyplay.base.source.text import SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
-from pyplay.language.inventory.export import json_text, plain
+from pyplay.language.inventory.export import InventoryView, json_text, plain
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.language.inventory.export import InventoryView
 
 Form = Literal["json", "yaml", "toml"]
 
@@ -52,8 +47,6 @@ def toml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
 
     TOML has no null. A None value is therefore left out of tables, and becomes an empty string in arrays.
     """
-    import tomli_w  # noqa: PLC0415  # only for --toml
-
     return tomli_w.dumps(_writable(plain(data, reveal=reveal))).removesuffix("\n")
 
 

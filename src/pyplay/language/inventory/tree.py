@@ -3,23 +3,17 @@
 Each group has `hosts`, `vars` and `children`. Source: the documentation of the `yaml` and `toml` inventory plugins.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.source.shapes import as_list, as_mapping
+from pyplay.base.source.shapes import Variables, as_list, as_mapping
 from pyplay.base.source.text import SourceMap, origin_of, origin_of_key
 from pyplay.language.inventory.fragment import Fragment, GroupPart
 from pyplay.language.inventory.model import merge_vars
 from pyplay.language.inventory.ranges import HostRangeError, expand_host
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import Variables
 
 _KEYS = ("hosts", "vars", "children")
 

@@ -4,20 +4,14 @@ pyplay renders only strings of the type `Trusted`. The YAML and INI parsers crea
 and TOML parsers return plain strings.
 """
 
-from __future__ import annotations
+from collections.abc import Mapping
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import limits
 from pyplay.base.source.shapes import as_list, as_mapping
 from pyplay.base.source.text import SourceList, SourceMap, Trusted
-from pyplay.base.source.vault import VaultText
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.vault import VaultSecrets
+from pyplay.base.source.vault import VaultSecrets, VaultText
 
 _UNSAFE = "__ansible_unsafe"
 _VAULT = "__ansible_vault"

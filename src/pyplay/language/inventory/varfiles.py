@@ -9,11 +9,10 @@ at that point, and gives the workers this *snapshot*. So all workers see the sam
 Source: Ansible user guide, "Organizing host and group variables", and the observed behaviour of ansible-core 2.22.
 """
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
@@ -22,11 +21,8 @@ from pyplay.base.source.combining import add_vars
 from pyplay.base.source.paths import change_stamp, suffix
 from pyplay.base.source.reserved import reserved_variables
 from pyplay.base.source.text import SourceMap, origin_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.base.source.vault import VaultSecrets
+from pyplay.base.source.vault import VaultSecrets
+lazy from pyplay.base.source.yaml import load_file
 
 VarsDirName = Literal["group_vars", "host_vars"]
 Contents = dict[str, bytes]
@@ -49,8 +45,6 @@ def load_vars_file(
 
     `duplicates` is the `duplicate_dict_key` policy for repeated keys.
     """
-    from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers need it only for such files
-
     data = load_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates, data=content)
     if not data:
         return SourceMap((), Origin(path))

@@ -15,9 +15,9 @@ from __future__ import annotations
 
 import ast
 import os
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.booleans import read_boolean
@@ -29,11 +29,7 @@ from pyplay.base.source.prefixes import (
     POSIX_COLLECTION,
 )
 from pyplay.language.playbook.footprint import BARRIER, Footprint
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.base.source.shapes import ModuleOptions
+lazy from pyplay.base.source.shapes import ModuleOptions
 
 
 @dataclass(frozen=True, slots=True)

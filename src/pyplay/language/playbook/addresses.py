@@ -17,13 +17,12 @@ from __future__ import annotations
 
 import os
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from collections.abc import Callable, Container, Iterator
+from typing import Any, NamedTuple, cast
+lazy from hashlib import blake2s
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterator
 
 _SEPARATOR = " > "
 _INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
@@ -174,8 +173,6 @@ def _digest(value: Any, cache: dict[int, str]) -> str:
 
     `cache` holds digests by object id, so that a value is hashed only once even if YAML aliases repeat it.
     """
-    from hashlib import blake2s  # noqa: PLC0415  # the import takes 3 ms and is often not needed
-
     if id(value) not in cache:
         cache[id(value)] = ""  # stops the recursion if the value contains itself
         text = _canonical(value, cache).encode("utf-8", "surrogatepass")

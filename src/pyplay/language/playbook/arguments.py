@@ -7,10 +7,12 @@ that the parsers share.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.reserved import RESERVED, reserved_variable
 from pyplay.base.source.shapes import is_list, is_map
@@ -18,13 +20,8 @@ from pyplay.base.source.splitter import UnbalancedError, is_one_template, parse_
 from pyplay.base.source.text import SourceMap, Trusted, origin_of
 from pyplay.language.playbook import builtin
 from pyplay.language.playbook.fields import describe, key_hint
-from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, is_template
+lazy from pyplay.base.source.text_place import name_place
 
 RAW = "_raw_params"
 VARIABLE = "_variable_params"
@@ -216,8 +213,6 @@ def check_options(workspace: Workspace, use: ActionUse, valid_names: tuple[str, 
     """Record an error for each unknown option of an include or import."""
     for name in use.args:
         if name not in valid_names and name not in (RAW, VARIABLE):
-            from pyplay.base.source.text_place import name_place  # noqa: PLC0415
-
             origin, length = name_place(name, use.args, use.origins)
             workspace.error(
                 "unknown-option", f"'{use.name}' has no option '{name}'", origin or use.origin,

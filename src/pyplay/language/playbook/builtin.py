@@ -1,7 +1,5 @@
 """Resolve the short names of built-in modules, and look up which modules accept free-form text."""
 
-from __future__ import annotations
-
 import sys
 
 from pyplay.base.diagnostics.suggest import nearest

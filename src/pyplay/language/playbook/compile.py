@@ -6,15 +6,8 @@ after post_tasks.
 Source: the Ansible documentation, "Playbook execution".
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.model import Block, Play
 from pyplay.language.playbook.roleparse import compile_role, role_handlers
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Play
 
 __all__ = ["compile_handlers", "compile_play", "compile_role", "role_handlers"]
 

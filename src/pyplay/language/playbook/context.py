@@ -6,21 +6,17 @@ A `Context` is immutable. Whenever the parser descends into a block, role or fil
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.shapes import Variables
 from pyplay.language.playbook.addresses import AddressScope, file_step
 from pyplay.language.playbook.keywords import INHERITED
-from pyplay.language.playbook.model import Task
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Play, Role
-    from pyplay.language.playbook.trail import TrailLink
+from pyplay.language.playbook.model import Play, Role, Task
+lazy from pyplay.language.playbook.trail import TrailLink
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -4,27 +4,20 @@ Each keyword has a type (`Takes`) in `keywords.py`, and `READERS` maps each type
 functions raise BadValueError, which `read_field` turns into an error or warning with a location.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.combining import add_vars
 from pyplay.base.source.reserved import RESERVED_TAGS, reserved_variables
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import SourceMap, Trusted, origin_of
-from pyplay.language.playbook.keywords import LOOP_CONTROL, TASK, Takes, keywords_of
+from pyplay.language.playbook.keywords import LOOP_CONTROL, TASK, Keyword, Takes, keywords_of
 from pyplay.language.playbook.model import DependsOn, LoopControl
-from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.keywords import Keyword
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, is_template
 
 
 class BadValueError(ValueError):

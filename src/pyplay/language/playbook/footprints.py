@@ -6,17 +6,11 @@ are unknown, so their tasks keep their position relative to all other tasks.
 This module also lists the files that affect tasks indirectly, such as /etc/resolv.conf for a download.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.footprint import PACKAGES, Footprint
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.language.playbook.model import Task
 
 PACKAGE_TREES = (
     "/boot", "/etc", "/opt", "/run", "/snap", "/srv/ftp", "/srv/http", "/srv/tftp", "/srv/www", "/usr", "/var/lib",

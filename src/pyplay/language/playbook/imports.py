@@ -1,30 +1,23 @@
 """Expand the static imports in a task list, import_tasks and import_role, while parsing."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.cycles import cycle_notes, format_cycle
+from pyplay.base.diagnostics.model import Origin
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.base.source.text import SourceMap
 from pyplay.language.playbook import builtin, keywords
-from pyplay.language.playbook.arguments import RAW, check_options
+from pyplay.language.playbook.arguments import RAW, ActionUse, check_options
+from pyplay.language.playbook.model import Block, Task
 from pyplay.language.playbook.search import find_tasks_file, report_missing_tasks_file
-from pyplay.language.playbook.workspace import is_template
+from pyplay.language.playbook.workspace import Workspace, is_template
+lazy from pyplay.language.playbook.context import Context
+lazy from pyplay.language.playbook.trail import Cycle
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.arguments import ActionUse
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.model import Block, Task
-    from pyplay.language.playbook.trail import Cycle
-    from pyplay.language.playbook.workspace import Workspace
-
-    ParseList = Callable[[Any, Context, str, Origin | None], list[Task | Block]]
-    ImportRole = Callable[[str | SourceMap, ModuleOptions, Mapping[str, Any], Context, Origin | None], list[Block]]
-    """See `RoleParser.import_role`."""
+type ParseList = Callable[[Any, Context, str, Origin | None], list[Task | Block]]
+type ImportRole = Callable[[str | SourceMap, ModuleOptions, Mapping[str, Any], Context, Origin | None], list[Block]]
+"""See `RoleParser.import_role`."""
 
 
 class StaticImports:

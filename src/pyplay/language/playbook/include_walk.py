@@ -5,24 +5,18 @@ templated name, such as `setup-{{ family }}.yml`. A prune knows nothing, so for 
 knows the name on each host. `doctor` takes every file that matches `setup-*.yml`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from itertools import product
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.text import Computed, origin_of
 from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.builtin import ROLE_LOAD_OPTIONS
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Block, Role, Task, TaskKind
 from pyplay.language.playbook.walk import Position, Visitor, tasks_of
 from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.language.playbook.loader import PlaybookLoader
-    from pyplay.language.playbook.model import Block, Role, Task
+lazy from pyplay.language.playbook.loader import PlaybookLoader
 
 _NAME_OPTIONS = ("file", "name", "role", RAW)
 

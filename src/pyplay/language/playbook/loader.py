@@ -4,35 +4,28 @@ The controller creates one `PlaybookLoader` per run. It loads the playbooks befo
 calls it again whenever hosts reach an include_tasks or include_role.
 """
 
-from __future__ import annotations
-
 from collections import Counter
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.base.diagnostics.model import AD_HOC
 from pyplay.base.source import inputs, yaml
+from pyplay.base.source.shapes import ModuleOptions, Variables
 from pyplay.base.source.text import SourceMap
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.language.playbook.addresses import AddressScope
-from pyplay.language.playbook.context import accumulate
-from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.context import Context, accumulate
+from pyplay.language.playbook.model import Block, Play, Role, Task
 from pyplay.language.playbook.objects import LIFECYCLE_VARIABLE, read_keywords
 from pyplay.language.playbook.playparse import PlayParser
 from pyplay.language.playbook.roleparse import RoleParser, compile_role
 from pyplay.language.playbook.search import find_tasks_file, report_missing_tasks_file, searched_for_tasks
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.playbook.workspace import Workspace
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import ModuleOptions, Variables
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.model import Play, Role, Task
-    from pyplay.language.playbook.services import LoaderServices
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.playbook.services import LoaderServices
 
 
 class PlaybookLoader:

@@ -1,9 +1,8 @@
 """List what a template mentions, from its syntax tree. It makes do with a faulty template."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import jinja2
 from jinja2 import nodes
@@ -19,9 +18,6 @@ from pyplay.base.source.syntax_trees import (
 )
 from pyplay.base.source.text import may_be_evaluated
 from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 _UNPARSABLE = (jinja2.TemplateSyntaxError, RecursionError, ValueError)
 _OWN_DIRECTORIES = ("playbook_dir", "role_path")

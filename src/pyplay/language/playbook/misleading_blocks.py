@@ -1,19 +1,14 @@
 """Warn about blocks that loop or retry, and do something else than they seem to."""
 
-from __future__ import annotations
+from collections.abc import Sequence
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
+from pyplay.base.source.text import SourceMap
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.mentions import variables_in
 from pyplay.language.playbook.parallel import registered_names
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.text import SourceMap
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace
+lazy from pyplay.language.playbook.model import Task
 
 
 def warn_if_misleading(

@@ -14,17 +14,14 @@ Source: the Ansible documentation, "Playbook keywords".
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.shapes import ModuleOptions, Variables
+lazy from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.base.source.shapes import ModuleOptions, Variables
 
 
 class TaskKind(StrEnum):

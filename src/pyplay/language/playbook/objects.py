@@ -3,28 +3,23 @@
 In this module, `kind` is one of "play", "role", "block", "task" and "handler".
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterable
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.deprecated import REMOVED_KEYWORDS
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean, nearest
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import SourceMap, origin_of
 from pyplay.language.playbook import builtin, keywords
 from pyplay.language.playbook.fields import describe, read_field
 from pyplay.language.playbook.model import LoopControl
-from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, is_template
+lazy from pyplay.base.source.diagnostic_text import source_line
+lazy from pyplay.language.playbook.context import Context
 
 LIFECYCLE_VARIABLE = "pyplay_lifecycle"
 _DEPENDS_ON = "pyplay_depends_on"
@@ -203,8 +198,6 @@ def _item_hint(item: Any) -> str:
 def _list_hint(value: Any) -> str:
     """Suggest a fix for a mapping that should be a list: add the leading dash, or the space after it."""
     origin = origin_of(value)
-    from pyplay.base.source.diagnostic_text import source_line  # noqa: PLC0415
-
     line = (source_line(origin) or "").strip() if origin and is_map(value) and len(value) == 1 else ""
     return f"write: - {line.removeprefix('-')}" if line else "start each item with '- '"
 

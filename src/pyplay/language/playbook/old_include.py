@@ -7,20 +7,14 @@ variables, as in `include: file.yml a=1`, move under `vars`. `playparse.py` hand
 Source: the Ansible documentation of 2.9, "Including and importing".
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceMap
 from pyplay.language.playbook import keywords
-from pyplay.language.playbook.arguments import RAW, VARIABLE
+from pyplay.language.playbook.arguments import RAW, VARIABLE, ActionUse
 from pyplay.language.playbook.fields import merged_vars
-from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.arguments import ActionUse
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, is_template
 
 _INCLUDE_OPTIONS = ("file", "apply", RAW, VARIABLE)
 

@@ -4,24 +4,18 @@ A task that asks for it, and whose items need the ones before them, is refused. 
 play or run. A task that only inherits it runs its items sequentially, unless that is known to make no difference.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.keywords import PARALLEL_VARIABLE
 from pyplay.language.playbook.mentions import variables_in
-from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import LoopControl, Task
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, is_template
+lazy from pyplay.language.playbook.model import LoopControl, Task
 
 COUNT_HINT = "write how many items may run at once, such as 10"
 IN_TURN_HINT = "let the items run in turn: set 'parallel' to 1"

@@ -1,13 +1,7 @@
 """The directories in which a task searches for files that it names by a relative path."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.language.playbook.action_table import traits_of
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.language.playbook.model import Play, Task
 
 
 def subdirectory(task: Task | None) -> str:

@@ -4,8 +4,6 @@ When a file has a YAML syntax error, `base/source/yaml_fixes.py` tries several r
 lowest penalty. The weights are heuristic.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import yaml

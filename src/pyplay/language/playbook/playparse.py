@@ -1,9 +1,8 @@
 """Parse playbook files into `Play` objects, expanding import_playbook."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.cycles import cycle_notes, format_cycle
@@ -11,7 +10,7 @@ from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean, nearest
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, Variables, is_list, is_map
 from pyplay.base.source.text import SourceMap, origin_of
 from pyplay.language.collections.finder import owner_of
 from pyplay.language.playbook import keywords
@@ -31,15 +30,9 @@ from pyplay.language.playbook.objects import (
 from pyplay.language.playbook.search import find_playbook
 from pyplay.language.playbook.trail import TrailLink
 from pyplay.language.playbook.vars_files import FileVars
-from pyplay.language.playbook.workspace import is_template, similar_file
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions, Variables
-    from pyplay.language.playbook.roleparse import RoleParser
-    from pyplay.language.playbook.taskparse import TaskParser
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, is_template, similar_file
+lazy from pyplay.language.playbook.roleparse import RoleParser
+lazy from pyplay.language.playbook.taskparse import TaskParser
 
 SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers")
 _IMPORTED_ROLE_ORDER = ("roles", "pre_tasks", "post_tasks", "tasks", "handlers")

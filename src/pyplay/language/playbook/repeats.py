@@ -12,11 +12,13 @@ The capitals are tasks that are not written anywhere (see `Repeat`). All attempt
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
+from collections.abc import Collection, Mapping
+from typing import Any, NamedTuple, Protocol
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
+from pyplay.base.source.shapes import Variables
 from pyplay.base.source.text import SourceMap, Trusted
 from pyplay.language.playbook import keywords
 from pyplay.language.playbook.addresses import AddressScope
@@ -24,13 +26,9 @@ from pyplay.language.playbook.arguments import RAW
 from pyplay.language.playbook.model import Attempt, Block, LoopControl, Repeat, Task, TaskKind
 from pyplay.language.playbook.objects import read_keywords
 from pyplay.language.playbook.walk import AsWritten, tasks_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace
+lazy from pyplay.language.playbook.context import Context
+lazy from pyplay.language.playbook.misleading_blocks import warn_if_misleading
 
 NAME = "block"
 """What stands for a file's name, in the include's arguments and in addresses."""
@@ -112,8 +110,6 @@ class Repeats:
         task.body = self._written(task, context)
         self._parser.check_parallel(task, values.get("vars") or {})
         written_tasks = [written for written, _ in AsWritten().walk([task.body])]
-        from pyplay.language.playbook.misleading_blocks import warn_if_misleading  # noqa: PLC0415  # rarely needed
-
         warn_if_misleading(self._workspace, task, raw, values.get("when", ()), written_tasks)
         for written in written_tasks:
             if loops and written.no_log:

@@ -4,21 +4,14 @@ Each use of a role adds its handlers to the play, and a later handler hides an e
 hundred roles import one role of shared handlers, a notification therefore reaches only those of the last import.
 """
 
-from __future__ import annotations
-
+from collections.abc import Generator, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
-from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.model import Block, Play, Role
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator
-
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.model import Play, Role
-    from pyplay.language.playbook.taskparse import TaskParser
+lazy from pyplay.language.playbook.context import Context
+lazy from pyplay.language.playbook.taskparse import TaskParser
 
 
 class HandlerParser:

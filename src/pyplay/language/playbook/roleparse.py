@@ -7,17 +7,19 @@ first turned into a `RoleUse`, from which `RoleParser.make` builds the `Role`.
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.cycles import cycle_notes, format_cycle
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import nearest, shell_word
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.combining import add_vars
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.reserved import reserved_variables
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Variables, is_list, is_map
 from pyplay.base.source.text import SourceMap, origin_of
 from pyplay.language.collections.homes import install_hint
 from pyplay.language.playbook import keywords
@@ -28,15 +30,8 @@ from pyplay.language.playbook.objects import LIFECYCLE_VARIABLE, read_keywords
 from pyplay.language.playbook.role_handlers import HandlerParser, with_dependencies
 from pyplay.language.playbook.search import find_role, role_file, searched_for_role
 from pyplay.language.playbook.taskparse import TaskParser
-from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, is_template
+lazy from pyplay.language.playbook.context import Context
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -6,9 +6,8 @@ schema cannot list all modules. Known modules therefore get a schema for their o
 Source: JSON Schema, draft 2020-12.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.language.playbook import keywords
 from pyplay.language.playbook.keywords import (
@@ -17,13 +16,9 @@ from pyplay.language.playbook.keywords import (
     ON_IMPORT_PLAYBOOK,
     SYNONYMS,
     VARS_PROMPT,
+    Keyword,
     Takes,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.language.playbook.keywords import Keyword
 
 DIALECT = "https://json-schema.org/draft/2020-12/schema"
 Schema = dict[str, Any]

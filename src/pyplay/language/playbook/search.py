@@ -3,22 +3,15 @@
 Source: the Ansible documentation, "Search paths", and the observed behaviour of ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import inputs
 from pyplay.base.source.paths import suffix
 from pyplay.language.collections.finder import owner_of, split_name
-from pyplay.language.playbook.workspace import similar_file
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, similar_file
+lazy from pyplay.language.playbook.context import Context
 
 join, dirname = os.path.join, os.path.dirname
 EXTENSIONS = (".yml", ".yaml", ".json", "")

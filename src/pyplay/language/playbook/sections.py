@@ -1,16 +1,10 @@
 """Tell which section of a play a task belongs to, such as `pre_tasks`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.model import Block
 from pyplay.language.playbook.walk import tasks_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.language.playbook.model import Block
 
 
 class Section:

@@ -3,16 +3,12 @@
 `playbook` may not import the packages that do this work, so the caller passes in an implementation.
 """
 
-from __future__ import annotations
+from collections.abc import Iterable, Sequence
+from typing import Any, Protocol
 
-from typing import TYPE_CHECKING, Any, Protocol
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.collections.finder import Collections
-    from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.language.collections.finder import Collections
+lazy from pyplay.language.playbook.model import Play, Task
 
 
 class LoaderServices(Protocol):

@@ -3,8 +3,6 @@
 The tables have the same format as the `OPTIONS` table of a module.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 META_ACTIONS = (

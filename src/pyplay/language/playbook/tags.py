@@ -6,12 +6,7 @@ requested. On the command line, `all`, `tagged` and `untagged` select whole grou
 Source: the Ansible documentation, "Tags".
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable
 
 ALL, ALWAYS, NEVER, TAGGED, UNTAGGED = "all", "always", "never", "tagged", "untagged"
 

@@ -1,8 +1,6 @@
 """Parse YAML values into tasks, handlers and blocks, resolving inheritance and expanding static imports."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import MODULES, REMOVED_KEYWORDS
@@ -10,6 +8,7 @@ from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean, nearest
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
+from pyplay.base.source.shapes import Variables
 from pyplay.base.source.text import SourceMap, Trusted, origin_of
 from pyplay.language.playbook import builtin, keywords
 from pyplay.language.playbook.action_table import DATA
@@ -22,17 +21,15 @@ from pyplay.language.playbook.arguments import (
     check_options,
     read_action,
 )
-from pyplay.language.playbook.imports import StaticImports
+from pyplay.language.playbook.imports import ImportRole, StaticImports
 from pyplay.language.playbook.model import Block, Task, TaskKind
 from pyplay.language.playbook.objects import OWN_VARIABLES, as_items, check_keys, read_keywords, report_unknown_keyword
 from pyplay.language.playbook.repeats import Repeats, repeat_keys
-from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.imports import ImportRole
-    from pyplay.language.playbook.workspace import Workspace
+from pyplay.language.playbook.workspace import Workspace, is_template
+lazy from pyplay.language.playbook.context import Context
+lazy from pyplay.language.playbook.lifecycle.parse import parse_rules
+lazy from pyplay.language.playbook.old_include import rewrite
+lazy from pyplay.language.playbook.parallel import check_request, own_request
 
 BLOCK_KEYS = ("block", "rescue", "always")
 LOCALHOST = "localhost"
@@ -109,8 +106,6 @@ class TaskParser:
         if short in ("import_tasks", "import_role") and resolved.startswith(BUILTIN_PREFIX):
             return self.imports.expand(short, raw, use, values, context)
         if short == "include" and self.workspace.settings.accepts_legacy_syntax:
-            from pyplay.language.playbook.old_include import rewrite  # noqa: PLC0415
-
             return self._parse_task(rewrite(self.workspace, raw, use), context)
         if short in ("import_playbook", "include"):
             self._report_unsupported(use, short)
@@ -271,8 +266,6 @@ class TaskParser:
                 fields["include_params"] = (*fields.get("include_params", ()), fields["vars"])
         fields["address"] = self._address(fields, resolved, context, raw.origin)
         if "lifecycle" in fields or resolved == DATA:
-            from pyplay.language.playbook.lifecycle.parse import parse_rules  # noqa: PLC0415  # rarely needed
-
             fields["lifecycle"] = parse_rules(
                 self.workspace, fields, resolved, context, self.parse_list, own=values.get("lifecycle", ())
             )
@@ -289,8 +282,6 @@ class TaskParser:
         asks = keywords.PARALLEL_VARIABLE in variables or (control is not None and control.parallel is not None)
         if not asks or task.loop is None:
             return
-        from pyplay.language.playbook.parallel import check_request, own_request  # noqa: PLC0415  # rarely needed
-
         if (request := own_request(control, variables)) is not None:
             check_request(self.workspace, task, request)
 

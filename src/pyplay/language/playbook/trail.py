@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.base.diagnostics.model import Origin
 
 MAX_INCLUDE_DEPTH = 400
 """Includes nested this deep are treated as endless recursion. ansible-core fails at a lower depth."""

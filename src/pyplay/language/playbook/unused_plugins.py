@@ -1,14 +1,9 @@
 """Warn about user plugins that ansible-core would load but pyplay ignores."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.source import inputs
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 _RENAME_HINT = "rename the file, and use the new name in the inventory or the play"
 _IGNORED_PLUGINS = {  # by plugin type: the ignored names (None means all), and the suggested fix

@@ -13,17 +13,14 @@ from __future__ import annotations
 
 import posixpath
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
+from collections.abc import Iterator, Sequence
+from typing import Any, NamedTuple, Protocol
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.footprint import PACKAGES, Footprint
 from pyplay.language.playbook.footprints import LOGIN_FILES, NETWORK_FILES, PACKAGE_TREES, footprint_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.language.playbook.model import Task
 
 UNKNOWN = "\0"
 """The placeholder for a part of a string that is not known yet."""

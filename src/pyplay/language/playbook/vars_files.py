@@ -6,20 +6,16 @@ the playbook's `vars` directory, and then next to the playbook.
 Source: the Ansible documentation, "Using variables", and the observed behaviour of ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list, is_map
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.workspace import Workspace
+lazy from pyplay.language.playbook.context import Context
+lazy from pyplay.language.playbook.workspace import Workspace
 
 
 class FileVars(Mapping[str, Any]):

@@ -6,14 +6,10 @@ a run (`run/checks/plays.py`) and `include_walk.py`, which follows includes, are
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
 
-from pyplay.language.playbook.model import Block
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.language.playbook.model import Task
+from pyplay.language.playbook.model import Block, Task
 
 
 class Position(NamedTuple):

@@ -4,31 +4,26 @@ The parsers pass the `Workspace` around as `space`. They record errors in it and
 errors at once.
 """
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Generator, Iterable, Sequence
 from contextlib import contextmanager
 from itertools import count
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import deprecated, old_form
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source import decoding, inputs
-from pyplay.base.source.vault import is_vault_text
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.shapes import Variables
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.playbook.context import Context
-    from pyplay.language.playbook.model import Play, Role, Task
-    from pyplay.language.playbook.services import LoaderServices
+from pyplay.base.source.vault import VaultSecrets, is_vault_text
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.source.yaml import load_file
+lazy from pyplay.language.playbook.context import Context
+lazy from pyplay.language.playbook.model import Play, Role, Task
+lazy from pyplay.language.playbook.plausible import implausibility
+lazy from pyplay.language.playbook.services import LoaderServices
 
 
 class ErrorCollector:
@@ -162,8 +157,6 @@ class Workspace:
         return contents
 
     def _parse(self, path: str, data: bytes | None = None) -> Any:
-        from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers import this module but parse no YAML
-
         policy: Any = self.settings.duplicate_dict_key
         return load_file(
             path, vault=self.vault, on_warning=self.services.warn, duplicates=policy, scorer=_implausibility, data=data
@@ -203,8 +196,6 @@ def _with_parsing_hint(undefined: Diagnostic) -> Diagnostic:
 
 
 def _implausibility(node: Any) -> float:
-    from pyplay.language.playbook.plausible import implausibility  # noqa: PLC0415  # only needed for invalid YAML
-
     return implausibility(node)
 
 

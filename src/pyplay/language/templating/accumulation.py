@@ -6,23 +6,19 @@ result, its members are finished, and rendering them again would change nothing.
 the new result shares the old members.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from jinja2 import TemplateSyntaxError, nodes
 
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.lazy import RAW_MAP
 from pyplay.language.templating.marks import is_builtin_function
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.environment import Compiled, PathTemplate, TemplateEnvironment
-    from pyplay.language.templating.rendering import Renderer
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.environment import Compiled, PathTemplate, TemplateEnvironment
+lazy from pyplay.language.templating.rendering import Renderer
+lazy from pyplay.language.templating.scope import Scope
+lazy from pyplay.language.templating.templar import Templar
 
 _START = (
     r"(?s)\s*\{\{\s*(?P<open>\(\s*)?(?P<name>\w+)"

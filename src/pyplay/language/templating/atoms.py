@@ -3,15 +3,11 @@
 Code that walks a value tests `type(value) in ATOMS` first, as a fast path.
 """
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, Any, Final
+from collections.abc import Callable
+from typing import Any, Final
 
 from pyplay.language.templating.omit import Omit
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 ATOMS: Final = frozenset(
     {str, int, float, bool, type(None), bytes, complex, dt.date, dt.datetime, dt.time, dt.timedelta, Omit}

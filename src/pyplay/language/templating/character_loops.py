@@ -1,14 +1,9 @@
 """Recognise a loop over the characters of a text that was meant to be a list, such as `users=[a,b]` in INI."""
 
-from __future__ import annotations
+from typing import Any, cast
 
-from typing import TYPE_CHECKING, Any, cast
-
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.language.templating.lazy import RAW_LIST
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Origin
 
 
 def are_characters_of_list(items: object) -> bool:

@@ -15,12 +15,13 @@ Source: Ansible 2.19, "Broken conditionals"; observed in ansible-core 2.21.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from collections.abc import Iterable
+from typing import Any, NamedTuple, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import deprecated
 from pyplay.base.diagnostics.errors import TemplateError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.shortening import shorten
 from pyplay.base.source.splitter import is_one_template
 from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
@@ -34,12 +35,7 @@ from pyplay.language.templating.values import text_of
 from pyplay.language.templating.vault_values import Undecryptable
 from pyplay.language.templating.views import VIEW, View
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.templating.rendering import Renderer
+lazy from pyplay.language.templating.rendering import Renderer
 
 _OLD = (COMPAT_NOTE,)
 _STRING = r"""'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*\""""

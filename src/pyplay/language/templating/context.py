@@ -4,11 +4,9 @@ Jinja's own context copies all variables before rendering. Ours holds only the v
 defines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import jinja2
 from jinja2.nodes import EvalContext
@@ -17,9 +15,7 @@ from jinja2.utils import missing
 
 from pyplay.base.source.reads import check_user_written
 from pyplay.language.templating.scope import MISSING, Stage, StagedScope, unwrapped
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.rendering import Renderer
+lazy from pyplay.language.templating.rendering import Renderer
 
 
 class NameView(Mapping[str, Any]):

@@ -6,8 +6,9 @@ may read anything. Plans, prunes, the graph, look-ahead and the cluster all ask 
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from jinja2 import defaults
 
@@ -15,9 +16,6 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.language.templating.filters.registry import FILTERS
 from pyplay.language.templating.lookups.registry import LOOKUPS
 from pyplay.language.templating.tests.registry import TESTS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 
 class Reads(Enum):

@@ -9,14 +9,17 @@ from __future__ import annotations
 import codecs
 import datetime as dt
 import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import jinja2
+from jinja2 import nodes
 from jinja2.runtime import Macro
 from jinja2.sandbox import SandboxedEnvironment, safe_range
 from jinja2.utils import Namespace, missing
+lazy from jinja2.lexer import Lexer
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.deprecated import deprecated, old_form
@@ -27,7 +30,7 @@ from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating import functions
 from pyplay.language.templating.character_loops import are_characters_of_list, characters_warning
-from pyplay.language.templating.compiler.calls import CallTable
+from pyplay.language.templating.compiler.calls import CallTable, ShortNameFinder
 from pyplay.language.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load
 from pyplay.language.templating.compiler.lexer import TemplateLexer
 from pyplay.language.templating.compiler.members import BIT_METHODS, DATA_METHODS, is_hidden
@@ -38,22 +41,14 @@ from pyplay.language.templating.marks import is_lazy
 from pyplay.language.templating.memo import Memo, note_impure
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.read_hook import Reader, read_plainly
-from pyplay.language.templating.rendering import RenderState
+from pyplay.language.templating.rendering import Renderer, RenderState
 from pyplay.language.templating.result_size import check_repetition
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.language.templating.text_files import decode_template, warn_of_bom
 from pyplay.language.templating.undefined import MissingElse, Undefined
 from pyplay.language.templating.values import concat, finish
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
-
-    from jinja2 import nodes
-    from jinja2.lexer import Lexer
-
-    from pyplay.language.templating.compiler.calls import ShortNameFinder
-    from pyplay.language.templating.old_values import OldValues
-    from pyplay.language.templating.rendering import Renderer
+lazy from pyplay.language.templating.compiler.extensions import check_extensions
+lazy from pyplay.language.templating.old_values import OldValues
 
 MAX_COMPILED = 20_000
 MAX_TEMPLATES = 500
@@ -388,8 +383,6 @@ class TemplateEnvironment:
     def _old_values(self) -> OldValues | None:
         if not self.settings.gives_old_values:
             return None
-        from pyplay.language.templating.old_values import OldValues  # noqa: PLC0415  # only under compat = 2.16
-
         return OldValues(self.secrets, self.state, native=self.settings.jinja2_native)
 
     def _make_jinja(
@@ -398,8 +391,6 @@ class TemplateEnvironment:
         extensions: list[str] = list(self.settings.jinja2_extensions)
         if extensions:
             # few projects use extensions
-            from pyplay.language.templating.compiler.extensions import check_extensions  # noqa: PLC0415
-
             check_extensions(extensions)
         return self.jinja_class(self, extensions, filters, tests, short_name_finders)
 

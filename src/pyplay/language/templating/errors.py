@@ -1,10 +1,9 @@
 """Convert template errors into diagnostics with a message, a location and a suggested fix."""
 
-from __future__ import annotations
-
 import re
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterable, Mapping
+from types import TracebackType
+from typing import Any, cast
 
 import jinja2
 from jinja2.utils import missing
@@ -24,13 +23,9 @@ from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.old_forms import OLD_VALUE_HINT, may_have_worked
 from pyplay.language.templating.scope import ALIASES, MISSING
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from types import TracebackType
-
-    from pyplay.language.templating.compiler.calls import CallTable
-    from pyplay.language.templating.rendering import Renderer
+lazy from pyplay.language.templating.compiler.calls import CallTable
+lazy from pyplay.language.templating.rendering import Renderer
+lazy from pyplay.language.templating.template_fixes import find_fix
 
 _UNKNOWN_FUNCTION = r"[Nn]o (filter|test) named '([^']*)'"
 _FOREIGN_OPERATORS = (
@@ -168,8 +163,6 @@ def _suggest_fix(text: str, origin: Origin | None, templar: Renderer) -> str:
             return False
         tables = {"filter": jinja.filters, "test": jinja.tests}
         return all(name in tables[kind] for kind, name, _ in named_calls(tree))
-
-    from pyplay.language.templating.template_fixes import find_fix  # noqa: PLC0415
 
     fixed = find_fix(text, is_valid)
     if not fixed or "\n" in text.strip("\n"):

@@ -4,22 +4,17 @@ Source: the Ansible documentation of the template module. A user's `ansible_mana
 the other variables here override the user's (observed in ansible-core 2.21).
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import os
 import pwd
 import time
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.source import inputs
 from pyplay.base.source.text import Trusted
-from pyplay.language.templating.scope import MISSING
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.scope import Scope
+from pyplay.language.templating.scope import MISSING, Scope
+lazy from pyplay.base.source.shapes import Variables
 
 RUN_DATE = "template_run_date"
 

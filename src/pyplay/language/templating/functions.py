@@ -1,22 +1,18 @@
 """The global functions of templates: `lookup`, `query`, `q`, `now` and `undef`."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import jinja2
 
 from pyplay.base.source import inputs
 from pyplay.base.source.text import Trusted
+from pyplay.language.templating.context import ScopeContext
 from pyplay.language.templating.effects import Effects, Reads
 from pyplay.language.templating.lookup_call import call_lookup
 from pyplay.language.templating.marks import lazy
 from pyplay.language.templating.read_hook import Call, report_clock
 from pyplay.language.templating.undefined import Undefined
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.context import ScopeContext
 
 
 @lazy

@@ -5,8 +5,6 @@ Unlike `glob.glob`, this has a limit, and it reads through `base.source.inputs`,
 
 # ruff: noqa: PTH118  # paths stay as users wrote them
 
-from __future__ import annotations
-
 import errno
 import fnmatch
 import os

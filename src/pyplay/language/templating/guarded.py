@@ -8,9 +8,8 @@ and `default` can still replace it. Members that the plugin never reads cause no
 Source: observed in ansible-core 2.21.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.atoms import ATOMS, AtomList
@@ -19,9 +18,6 @@ from pyplay.language.templating.lazy import RAW_LIST, RAW_MAP, LazyList, LazyMap
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.undefined import Undefined
 from pyplay.language.templating.values import plain
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 class _Unread:

@@ -8,8 +8,6 @@ while a template that may write YAML is rendered, each copy is recorded with the
 Source: observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 from contextvars import ContextVar
 from typing import Any, cast

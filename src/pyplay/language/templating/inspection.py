@@ -1,8 +1,7 @@
 """Find errors in templates and conditions without rendering them."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import jinja2
 
@@ -18,11 +17,7 @@ from pyplay.language.templating.conditional import with_compat_note
 from pyplay.language.templating.scope import MapScope
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.templar import Templar
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.language.templating.environment import TemplateEnvironment
+lazy from pyplay.language.templating.environment import TemplateEnvironment
 
 
 class Inspector:

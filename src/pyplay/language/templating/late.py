@@ -1,13 +1,8 @@
 """A table of functions whose modules are imported on first use, since a run needs few of them."""
 
-from __future__ import annotations
-
 import importlib
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
 
 class LateFunctions(Mapping[str, "Callable[..., Any]"]):

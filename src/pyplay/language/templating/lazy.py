@@ -5,18 +5,14 @@ Templates see every dict and list variable as one of these. Each is a shallow co
 the copy. This is safe because rendering a result again leaves it unchanged.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, SupportsIndex, overload
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, SupportsIndex, overload
+lazy from _collections_abc import dict_items, dict_keys, dict_values
 
 from pyplay.base.source.text import SourceMap, Trusted
 from pyplay.language.templating.atoms import ATOMS
 
-if TYPE_CHECKING:
-    from _collections_abc import dict_items, dict_keys, dict_values
-    from collections.abc import Callable, Iterable, Iterator, Mapping
-
-    Render = Callable[[Any], Any]
+type Render = Callable[[Any], Any]
 
 
 RAW_MAP: type[dict[Any, Any]] = dict

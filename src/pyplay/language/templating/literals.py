@@ -1,16 +1,12 @@
 """Read text such as `['a', 1]` as the value that it spells. Nothing in it is evaluated, so it may come from a host."""
 
-from __future__ import annotations
-
 import ast
 import warnings
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.language.templating.filters.bounds import check_bounds
 from pyplay.language.templating.filters.errors import FilterError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 MAX_LENGTH = 200_000  # Python's parser takes up to 500 bytes per character, and other hosts wait for it
 _FILE = "<literal>"

@@ -1,9 +1,8 @@
 """Call a lookup: prepare its arguments, convert its result, and handle its errors."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import jinja2
 
@@ -28,12 +27,8 @@ from pyplay.language.templating.read_hook import Call
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
 from pyplay.language.templating.values import finish, plain, plain_keeping_trust
 from pyplay.remote.module_utils.no_log import texts_in
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.templating.rendering import Renderer
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.rendering import Renderer
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 ERRORS = ("strict", "warn", "ignore")
 

@@ -1,13 +1,8 @@
 """Decorators that declare how a filter, test or lookup must be called. For what it reads, see `effects`."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
+from typing import Any
 
 LAZY = "pyplay_lazy"
 """The attribute that marks a filter or test as accepting undefined arguments."""

@@ -14,19 +14,16 @@ the same outermost template is being rendered.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.source.text import MarkedText
 from pyplay.language.templating.atoms import ATOMS
 from pyplay.language.templating.identity import IDENTITIES
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.templating.rendering import RenderState
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.rendering import RenderState
+lazy from pyplay.language.templating.scope import Scope
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 RawValues = dict[str, Any]  # by the variable's name
 

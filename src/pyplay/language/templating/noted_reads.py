@@ -1,18 +1,12 @@
 """Note which keys of `ansible_facts` and `groups` templates read, for `base.source.read_log` and for masking."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from pyplay.base.source.read_log import FACT, GROUP, MEMBERSHIP, PRESENT, STATE, VARIABLE, note
-from pyplay.language.templating.lazy import RAW_MAP, LazyMap
+from pyplay.language.templating.lazy import RAW_MAP, LazyMap, Render
 from pyplay.language.templating.secrecy.hidden import FACTS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.language.templating.lazy import Render
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 
 class _NotedMap(LazyMap):

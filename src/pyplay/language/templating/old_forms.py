@@ -4,21 +4,14 @@ Without `compat = 2.16`, an error that such a form may have caused names the set
 value `old_values` does not give are reported by a warning.
 """
 
-from __future__ import annotations
-
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, Self, cast
+from typing import Any, Self, cast
 
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.syntax import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Container
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.templating.undefined import Undefined
+lazy from pyplay.language.templating.undefined import Undefined
 
 OLD_VALUE_HINT = "if this ran on ansible-core 2.18 or older, set compat = 2.16 under [pyplay] in ansible.cfg"
 

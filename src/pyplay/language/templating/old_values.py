@@ -16,13 +16,11 @@ Where 2.16 failed and later releases did not, the later behaviour stays, so that
 Source: the changelog of ansible-core 2.19; observed with ansible-core 2.16.
 """
 
-from __future__ import annotations
-
 import functools
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from jinja2 import nodes
 from jinja2.visitor import NodeTransformer
@@ -40,12 +38,8 @@ from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.undefined import MissingElse, Undefined, is_failed
 from pyplay.language.templating.values import concat, finish, text_of
 from pyplay.language.templating.vault_values import Undecryptable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.language.templating.rendering import RenderState
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.rendering import RenderState
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 _TEXT_FILTERS = frozenset({"string", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml", "ppretty", "json"})
 _TEXT_TESTS = frozenset({"string", "match", "search", "regex"})

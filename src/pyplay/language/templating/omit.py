@@ -1,7 +1,5 @@
 """`omit`: the value that removes an argument."""
 
-from __future__ import annotations
-
 from typing import Final, Self
 
 from pyplay.base.source.text import Verbatim

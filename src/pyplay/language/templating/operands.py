@@ -5,24 +5,18 @@ An *operand* is the text between comparisons, tests and boolean operators: `a.b 
 that needs a lookup, the clock or a random number is left out.
 """
 
-from __future__ import annotations
-
 import re
-from collections.abc import Mapping, Sized
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping, Sequence, Sized
+from typing import Any
 
 from jinja2 import TemplateSyntaxError
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
 from pyplay.language.templating.secrecy.short import pair_of
+lazy from pyplay.language.templating.templar import Templar
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.language.templating.templar import Templar
-
-    Token = tuple[str, str]  # kind and text
+type Token = tuple[str, str]  # kind and text
 
 MAX_OPERANDS = 12
 MAX_VALUE_LENGTH = 200

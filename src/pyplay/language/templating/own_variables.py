@@ -3,11 +3,10 @@
 `base.source.reads` lists these variables, and who may set each.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from contextvars import ContextVar
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.base.source.reads import SetBy, check_user_written, is_credential, who_may_set
@@ -16,11 +15,7 @@ from pyplay.language.playbook.action_table import is_builtin_fact
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import MISSING, Scope, ScopeWrapper, Stage, unwrapped
 from pyplay.language.templating.syntax import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.templar import Templar
 
 IS_FOR_OPTION: ContextVar[bool] = ContextVar("is_for_option", default=False)
 """Whether `read_option` is rendering a value."""

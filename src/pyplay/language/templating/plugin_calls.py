@@ -1,15 +1,11 @@
 """Call a third party's filter or test as ansible-core does: once for each use, and with its process to itself."""
 
-from __future__ import annotations
-
 import os
 import threading
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from pyplay.base.blocking import before_side_effect
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _MAIN_THREAD_PATIENCE = 5.0  # seconds; the call that it waits for may itself be waiting for the event loop
 

@@ -14,8 +14,8 @@ from __future__ import annotations
 
 import functools
 from collections import OrderedDict
-from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, NamedTuple, cast
 
 from pyplay.base.blocking import BlockingLookup, refuse_ahead
 from pyplay.base.source import inputs, read_log
@@ -23,9 +23,6 @@ from pyplay.base.source.shapes import is_map
 from pyplay.language.templating.atoms import ATOMS
 from pyplay.language.templating.effects import Effects, Reads, effects_of
 from pyplay.language.templating.memo import note_impure
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _SAFE_AHEAD = (Reads.NOTHING, Reads.ENVIRONMENT, Reads.SALT, Reads.RANDOM)
 PLUGIN_CALL = "function"

@@ -4,26 +4,21 @@
 protocols instead, which avoids an import cycle.
 """
 
-from __future__ import annotations
-
 import threading
+from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
+import jinja2
+
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.shapes import Variables
 from pyplay.language.templating.identity import IDENTITIES, Identities, may_write_yaml
 from pyplay.language.templating.lookups.base import TemplarLike
 from pyplay.language.templating.undefined import Undefined, deferred_error
+lazy from pyplay.language.templating.secrets import SecretTexts
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator, Mapping
-
-    import jinja2
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.secrets import SecretTexts
-
-    Frame = tuple[int, int, str]  # (id of the scope, id of the template, the name to show in messages)
+type Frame = tuple[int, int, str]  # (id of the scope, id of the template, the name to show in messages)
 
 MAX_FAILED_CALLS = 1000
 """How many filter, test or lookup calls may fail in one template before the error is raised at once.

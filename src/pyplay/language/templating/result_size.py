@@ -3,8 +3,6 @@
 Integers that Python cannot print are refused too.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

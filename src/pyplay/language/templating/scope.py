@@ -3,19 +3,14 @@
 The scope of a real task is `variables.scope.VariableScope`. This module has the protocol and the simple scopes.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Iterator
 from contextvars import ContextVar
 from enum import Enum
-from typing import TYPE_CHECKING, Any, Final, Protocol
+from typing import Any, Final, Protocol
 
 from pyplay.base.source.read_log import LOOP_ITEM, READS
 from pyplay.base.source.text import Trusted
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.source.shapes import Variables
 
 
 class Missing:

@@ -9,24 +9,20 @@ Output is searched for each secret in all its *forms*: quoted, JSON-escaped, bas
 is decoded instead. Hosts can influence secrets and output, so the work is linear throughout.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import re
+from collections.abc import Iterable, Iterator
 from functools import cached_property
 from itertools import groupby, islice
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import Any, Protocol, cast
 
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.secrecy import exact, forms, hidden, index, short
 from pyplay.language.templating.secrecy.public_names import PublicNames
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.secret_names import may_be_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.language.templating.secrecy.cut import SecretStarts
+lazy from pyplay.language.templating.secrecy.cut import SecretStarts
+lazy from pyplay.language.templating.secrecy.decoding import encoded_spans
 
 HAS_SECRET_CONTENT = "_ansible_has_secret_content"  # noqa: S105  # a key
 """The key of a result whose file has a secret. Its digests are masked, since they would let a reader test guesses."""
@@ -117,8 +113,6 @@ class SecretTexts:
 
     @cached_property
     def _starts(self) -> SecretStarts:
-        from pyplay.language.templating.secrecy.cut import SecretStarts  # noqa: PLC0415  # few messages are cut
-
         return SecretStarts(self._history)
 
     def add(self, text: str, *, derived: bool = False) -> None:
@@ -379,8 +373,6 @@ class SecretTexts:
             return whole
         spans = [*self._exact.spans(text)]
         if self._index:
-            from pyplay.language.templating.secrecy.decoding import encoded_spans  # noqa: PLC0415  # few runs have so many
-
             spans += (*self._index.spans(text), *encoded_spans(text, self._index.spans))
         return sorted(spans)
 

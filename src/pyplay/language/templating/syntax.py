@@ -1,7 +1,5 @@
 """Detect template syntax without importing Jinja."""
 
-from __future__ import annotations
-
 
 def has_template(text: str) -> bool:
     """Whether `text` holds template syntax with the usual delimiters."""

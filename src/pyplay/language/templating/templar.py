@@ -6,10 +6,9 @@ template that is a single expression returns that expression's value, not a stri
 Source: Ansible 2.19, "Templating"; details observed in ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any, NoReturn, cast
+from collections.abc import Callable, Sequence
+from typing import Any, NoReturn, cast
 
 import jinja2
 
@@ -17,6 +16,7 @@ from pyplay.base.diagnostics.errors import PyplayError, TemplateError, Undefined
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
 from pyplay.base.source.read_log import READS
+from pyplay.base.source.shapes import Variables
 from pyplay.base.source.text import Computed, SourceList, SourceMap, Trusted, Verbatim, may_be_evaluated, origin_of
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.language.templating import conditional, errors, lookup_call, text_files
@@ -30,7 +30,7 @@ from pyplay.language.templating.noted_reads import NOTED_MAPS, HiddenFacts
 from pyplay.language.templating.old_forms import OldSigns, note_omitted, without_omitted
 from pyplay.language.templating.omit import OMIT, OMIT_TEXT
 from pyplay.language.templating.result_size import MAY_HOLD_INTEGERS, check_integers
-from pyplay.language.templating.scope import MISSING, OverlayScope, Stage, StagedScope, Unconnected, unwrapped
+from pyplay.language.templating.scope import MISSING, OverlayScope, Scope, Stage, StagedScope, Unconnected, unwrapped
 from pyplay.language.templating.secrecy.hidden import FACTS
 from pyplay.language.templating.secrecy.short import is_from_vault, is_short
 from pyplay.language.templating.secrets import Derived
@@ -38,14 +38,8 @@ from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.undefined import Undefined, UndefinedUse, deferred_error
 from pyplay.language.templating.values import KEEPS_OMIT, UnstorableError, defined_members, finish
 from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.environment import TemplateEnvironment
-    from pyplay.language.templating.rendering import Renderer
-    from pyplay.language.templating.scope import Scope
+lazy from pyplay.language.templating.environment import TemplateEnvironment
+lazy from pyplay.language.templating.rendering import Renderer
 
 MAX_DEPTH = 80
 """The maximum depth of variable references, far below Python's recursion limit."""

@@ -1,12 +1,7 @@
 """Find a small edit that fixes a template's syntax error."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator
 
 _MAX_TRIED, _MAX_LENGTH = 150, 1000
 _LONE_EQUALS = re.compile(r"(?<![=!<>])=(?!=)")

@@ -4,11 +4,9 @@ This handles their Jinja options, the `#jinja2:` header line, trailing newlines,
 Source: the Ansible documentation, "ansible.builtin.template".
 """
 
-from __future__ import annotations
-
 import os
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2 import TemplateSyntaxError
 
@@ -23,9 +21,7 @@ from pyplay.base.source.text import Trusted
 from pyplay.language.templating import errors
 from pyplay.language.templating.undefined import UndefinedUse
 from pyplay.language.templating.values import concat, finish, text_of
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.rendering import Renderer
+lazy from pyplay.language.templating.rendering import Renderer
 
 HEADER = "#jinja2:"
 OPTIONS = {

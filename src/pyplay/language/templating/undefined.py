@@ -10,18 +10,14 @@ error.
 Source: Ansible 2.19, "Undefined variables"; Jinja's StrictUndefined and ChainableUndefined.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn
 
 import jinja2
 from jinja2.utils import missing, object_type_repr
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.base.diagnostics.model import Origin
 
 
 class UndefinedUse(jinja2.UndefinedError):

@@ -3,9 +3,8 @@
 They implement the setting `untrusted_template_behavior`, and are used only if it is `warning` or `error`.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterator
+from typing import Any, cast
 
 from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -14,9 +13,6 @@ from pyplay.language.templating.memo import note_impure
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.templar import Templar
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _HELP = (
     "only playbooks, roles, inventories and the command line can supply templates; results and !unsafe strings cannot"

@@ -9,12 +9,10 @@ Both take a `cache` of the containers converted so far, keyed by id, so that a Y
 Negative keys in the cache serve as flags.
 """
 
-from __future__ import annotations
-
 import datetime as dt
-from collections.abc import Iterator, KeysView, Mapping, ValuesView
+from collections.abc import Callable, Iterable, Iterator, KeysView, Mapping, ValuesView
 from collections.abc import Set as AbstractSet
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import jinja2
 from markupsafe import Markup
@@ -31,11 +29,8 @@ from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.undefined import MissingElse, Undefined, is_failed
 from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    ConversionCache = dict[int, tuple[Any, Any]]
-    Converter = Callable[[Any, ConversionCache | None], Any]
+type ConversionCache = dict[int, tuple[Any, Any]]
+type Converter = Callable[[Any, ConversionCache | None], Any]
 
 _EMPTY: dict[str, str] = {}
 _DICT_KEYS, _DICT_VALUES, _DICT_ITEMS = type(_EMPTY.keys()), type(_EMPTY.values()), type(_EMPTY.items())

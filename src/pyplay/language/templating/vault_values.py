@@ -5,17 +5,11 @@ readable, the test `vault_encrypted` works, and the filter `unvault` can still d
 ansible-core 2.21.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn, Self
 
 from pyplay.base.source.text import MarkedText
-
-if TYPE_CHECKING:
-    from typing import Self
-
-    from pyplay.base.diagnostics.errors import PyplayError
-    from pyplay.base.source.vault import VaultText
+lazy from pyplay.base.diagnostics.errors import PyplayError
+lazy from pyplay.base.source.vault import VaultText
 
 
 class DecryptedText(MarkedText):

@@ -4,15 +4,10 @@ An apply repeats the reads of its plan, such as `stat` and fact gathering. If a 
 variable has three versions (see `variables.versions`). In any other run, the view makes no difference.
 """
 
-from __future__ import annotations
-
+from collections.abc import Generator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from enum import Enum
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
 
 
 class View(Enum):

@@ -12,18 +12,15 @@ import signal
 import sys
 import threading
 import time
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, NamedTuple
+from types import FrameType
+from typing import NamedTuple
 
 from pyplay.base.blocking import SlowRendering, is_repeatable, without_blocking
 from pyplay.base.diagnostics.errors import TemplateError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.text import origin_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-    from types import FrameType
-
-    from pyplay.base.diagnostics.model import Origin
 
 TICK_SECONDS = 0.04
 SLOW_SECONDS = 0.2

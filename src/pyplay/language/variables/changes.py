@@ -3,14 +3,10 @@
 The controller and every worker have their own copy of the inventory. Each applies the same changes with this code.
 """
 
-from __future__ import annotations
+from collections.abc import Mapping
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.inventory.model import Inventory
 
 
 def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:

@@ -7,16 +7,12 @@ gets its own existing objects instead of copies.
 The format is pickle. That is safe only because the data never leaves the processes that pyplay forked itself.
 """
 
-from __future__ import annotations
-
 import io
 import pickle
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable
+from typing import Any
 
 from pyplay.language.playbook.model import Play, Role, Task
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
 
 PlaybookObject = Play | Role | Task
 

@@ -3,22 +3,17 @@
 A host's cached facts are loaded only when its facts are first read.
 """
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any, Protocol
+from collections.abc import Callable
+from typing import Any, Protocol
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import Variables, is_map
 from pyplay.language.collections.homes import home_hint
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.json_cache import JsonCache, OversizeError
 
 
 class Cache(Protocol):
@@ -52,8 +47,6 @@ class FactCache:
         prefix: str = "",
         on_warning: Callable[[Diagnostic], None] = lambda _: None,
     ) -> None:
-        from pyplay.base.source.json_cache import JsonCache  # noqa: PLC0415  # most runs keep no facts
-
         self._files = JsonCache(directory, timeout=timeout, prefix=prefix)
         self._on_warning = on_warning
         self._writable = True
@@ -99,8 +92,6 @@ class BoundedCache:
 
     def save(self, host: str, facts: Variables) -> None:
         """Save the facts of `host`, or forget them if they are too large."""
-        from pyplay.base.source.json_cache import OversizeError  # noqa: PLC0415  # most runs keep no facts
-
         if host in self._dropped:
             return
         try:

@@ -1,19 +1,14 @@
 """The magic variable `hostvars`. When a host's variable is read, it is rendered with that host's own variables."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, Protocol
+from collections.abc import Callable, ItemsView, Iterator
+from typing import Any, Protocol
 
 from pyplay.language.templating.context import NameView, VarsView
 from pyplay.language.templating.lazy import passed_through
 from pyplay.language.templating.undefined import Undefined, UndefinedUse, is_failed
 from pyplay.language.templating.values import finish, plain
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, ItemsView, Iterator
-
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.templating.templar import Templar
 
 
 class HostTemplars(Protocol):

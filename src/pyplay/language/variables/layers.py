@@ -14,17 +14,14 @@ ansible-core 2.21.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.combining import combine_layers
+lazy from pyplay.language.playbook.model import Play, Role, Task
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play, Role, Task
-
-    Values = Mapping[str, Any]
+type Values = Mapping[str, Any]
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,14 +15,12 @@ from __future__ import annotations
 import mmap
 import os
 import struct
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.portable import anonymous_file
 from pyplay.language.variables import codec
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 LAYERS = (
     "facts", "set_facts", "include_vars", "vars_files", "prompts", "play", "play_start", "inventory", "reset",

@@ -3,20 +3,16 @@
 `scope` and `manager` implement them. Importing those two modules directly would create an import cycle.
 """
 
-from __future__ import annotations
+from collections.abc import Mapping, Sequence
+from typing import Any, Protocol
 
-from typing import TYPE_CHECKING, Any, Protocol
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.inventory.members import Host
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.variables.store import Store
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.language.inventory.members import Host
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.language.variables.store import Store
 
 
 class RunState(Protocol):

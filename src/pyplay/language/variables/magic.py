@@ -10,11 +10,10 @@ is undefined in that context. There are three tables of getters, with different 
 Source: Ansible documentation, "Special variables". The precedence was observed in ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable, Iterator
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.base.source.reads import NAME_CACHE_SIZE, may_be_fact
@@ -25,14 +24,10 @@ from pyplay.language.playbook.places import search_path
 from pyplay.language.templating.atoms import AtomList
 from pyplay.language.templating.scope import ALIASES, MISSING, STAGE, Missing, Stage, Unconnected
 from pyplay.language.templating.syntax import has_template, is_template
+lazy from pyplay.language.playbook.model import Play, Role
+lazy from pyplay.language.variables.lookup_context import LookupContext
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.language.playbook.model import Play, Role
-    from pyplay.language.variables.lookup_context import LookupContext
-
-    Getter = Callable[[LookupContext], Any]
+type Getter = Callable[[LookupContext], Any]
 
 
 def _version(scope: LookupContext) -> dict[str, Any]:

@@ -7,37 +7,32 @@ have their own manager.
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Protocol
+from collections.abc import Callable, Sequence
+from typing import Protocol
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import inputs
-from pyplay.language.inventory.layers import host_layers
+from pyplay.base.source.shapes import Variables
+from pyplay.base.source.vault import VaultSecrets
+from pyplay.language.inventory.layers import VarsSource, host_layers
 from pyplay.language.inventory.members import Host
 from pyplay.language.inventory.varfiles import VarsFiles
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.playbook.places import search_path, subdirectory
 from pyplay.language.templating.atoms import AtomList
 from pyplay.language.templating.scope import Stage
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.untrusted_templates import templar_class
 from pyplay.language.variables.hostvars import HostVars
 from pyplay.language.variables.layers import RoleLayers, StaticVars, role_layers
-from pyplay.language.variables.precedence import build_stack
+from pyplay.language.variables.precedence import Stack, Values, build_stack
 from pyplay.language.variables.scope import VariableScope
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import Variables
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.inventory.layers import VarsSource
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.environment import TemplateEnvironment
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.variables.precedence import Stack, Values
-    from pyplay.language.variables.store import Store
+from pyplay.language.variables.store import Store
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.templating.environment import TemplateEnvironment
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,8 +12,9 @@ Source: the Ansible documentation, "Understanding variable precedence".
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source import read_log
@@ -21,14 +22,10 @@ from pyplay.language.templating.scope import MISSING
 from pyplay.language.variables.layers import StaticVars
 from pyplay.language.variables.magic import HOST_MAGIC, may_be_injected
 from pyplay.language.variables.store import LOCAL_FACTS, UNEXPECTED_PREFIX
+lazy from pyplay.language.variables.lookup_context import LookupContext
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from pyplay.language.variables.lookup_context import LookupContext
-
-    Values = Mapping[str, Any]
-    Stack = tuple[tuple["Layer", tuple[Values, ...]], ...]
+type Values = Mapping[str, Any]
+type Stack = tuple[tuple["Layer", tuple[Values, ...]], ...]
 
 
 def _no_mappings(_context: LookupContext, _name: str | None) -> Sequence[Values]:

@@ -3,21 +3,15 @@
 The listener is bound to the templar, so it also hears the reads of a lookup that a cluster runs on its controller.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.language.templating.scope import MISSING, ScopeWrapper, unwrapped
+from pyplay.language.templating.scope import MISSING, Scope, ScopeWrapper, unwrapped
 from pyplay.language.variables.hostvars import HostVars
+lazy from pyplay.language.templating.templar import Templar
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
-
-    Listener = Callable[[Scope, str, Any], object]
+type Listener = Callable[[Scope, str, Any], object]
 
 ALL_NAMES = "(all names)"
 """The name under which listing the variables is reported. Its value is MISSING."""

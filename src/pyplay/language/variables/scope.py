@@ -6,30 +6,25 @@ means that their templates are not rendered yet.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import read_log
 from pyplay.base.source.combining import key_origin, merge
 from pyplay.base.source.read_log import READS, STATE, note
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import SourceMap, origin_of
+from pyplay.language.inventory.members import Host
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.variables.magic import FALLBACKS, MAGIC, connection_default, may_be_injected
-from pyplay.language.variables.precedence import FACTS, UNEXPECTED_FACTS, stack_for_vars_file
+from pyplay.language.variables.precedence import FACTS, UNEXPECTED_FACTS, Layer, Stack, Values, stack_for_vars_file
 from pyplay.language.variables.store import LOCAL_FACTS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from collections.abc import Set as AbstractSet
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.inventory.members import Host
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.variables.lookup_context import LookupContext, RunState
-    from pyplay.language.variables.precedence import Layer, Stack, Values
+lazy from pyplay.language.variables.lookup_context import LookupContext, RunState
 
 _FACT_LAYER_NAMES = (FACTS.name, UNEXPECTED_FACTS.name)
 

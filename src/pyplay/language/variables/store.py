@@ -5,9 +5,8 @@ Each process has its own store. The controller applies every change at once, and
 new entries, and decodes a host's values when they are first read.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping
+from typing import Any
 
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
@@ -17,17 +16,12 @@ from pyplay.base.source.text import SourceMap
 from pyplay.language.playbook.action_table import is_builtin_fact
 from pyplay.language.templating.views import VIEW, View
 from pyplay.language.variables.changes import change_inventory
-from pyplay.language.variables.log import Delta
+from pyplay.language.variables.log import Delta, LogEntry, LogReader
 from pyplay.language.variables.versions import VERSIONS, Versions, current, in_view
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.inventory.varfiles import Snapshot
-    from pyplay.language.variables.fact_cache import Cache
-    from pyplay.language.variables.log import LogEntry, LogReader
+lazy from pyplay.base.source.name_facts import CHECKED, drop_paths
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.inventory.varfiles import Snapshot
+lazy from pyplay.language.variables.fact_cache import Cache
 
 HOST_LAYERS = ("facts", "set_facts", "include_vars", "vars_files", VERSIONS)
 PLAY_LAYERS = ("play", "prompts")
@@ -77,8 +71,6 @@ def _sanitize_cached(cached: Mapping[str, Any]) -> dict[str, Any]:
     If pyplay itself checked and saved the facts, they are returned unchanged. Otherwise a host may have made them up.
     Unsafe paths are then dropped, and any fact that no built-in module returns is marked as unexpected.
     """
-    from pyplay.base.source.name_facts import CHECKED, drop_paths  # noqa: PLC0415  # only runs with a fact cache need it
-
     facts = dict(cached)
     if facts.pop(CHECKED, False):
         return facts

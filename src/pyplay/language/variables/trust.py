@@ -7,27 +7,21 @@ The functions here render a *raw* (unrendered) value while watching which variab
 produce a trusted value from trusted inputs.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.reads import is_data, restricts_data
 from pyplay.base.source.text import Computed, SourceList, SourceMap, Trusted, mark_trusted, origin_of
 from pyplay.language.templating.accumulation import accumulation_of
-from pyplay.language.templating.scope import MISSING, unwrapped
+from pyplay.language.templating.scope import MISSING, Scope, unwrapped
 from pyplay.language.templating.templar import Templar
 from pyplay.language.variables.hostvars import HostVars
 from pyplay.language.variables.magic import HOST_MAGIC, MAGIC
 from pyplay.language.variables.precedence import INCLUDE_VARS, SET_FACTS
 from pyplay.language.variables.read_watch import ALL_NAMES, watched
 from pyplay.language.variables.scope import VariableScope
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.language.templating.scope import Scope
 
 _MAGIC_NAMES = MAGIC.keys() | HOST_MAGIC.keys()
 _TASK_LAYER_NAMES = (SET_FACTS.name, INCLUDE_VARS.name)

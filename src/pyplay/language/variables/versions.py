@@ -5,13 +5,11 @@ They are kept in the store's layer `VERSIONS`, which templates cannot read by na
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from enum import Enum
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.language.templating.views import View
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 VERSIONS = "versions"
 

@@ -3,17 +3,13 @@
 See `recording.controller.applied_actions`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, override
+from typing import Any, override
 
 from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
-
-if TYPE_CHECKING:
-    from pyplay.ledger.model import Document
-    from pyplay.ledger.store.sql import Ledger
+from pyplay.ledger.model import Document
+lazy from pyplay.ledger.store.sql import Ledger
 
 type HostsByAddress = Mapping[str, str]
 """Oldest first. The host is "" for an action that an apply has run on several hosts."""

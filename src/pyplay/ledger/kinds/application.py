@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypedDict
+from typing import TypedDict
 
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.kinds.base import JsonKind
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import JsonObject
 
 
 class StoredApplication(TypedDict):

@@ -1,21 +1,15 @@
 """`DocumentKind` converts between the stored JSON of a document and a typed value."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
+from collections.abc import Callable
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, override
+from typing import Any, override
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
-from pyplay.ledger.kinds.renaming import Naming
+from pyplay.ledger.kinds.renaming import Naming, Renaming
 from pyplay.ledger.model import Document, Transaction
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.ledger.kinds.renaming import Renaming
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class DocumentKind[T](ABC):

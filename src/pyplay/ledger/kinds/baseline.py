@@ -1,8 +1,7 @@
 """One encrypted document per machine, which says how its baseline was taken. See `ledger.baselines`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, override
+from collections.abc import Iterator
+from typing import Any, override
 
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.baselines import Header, Manifest, OpenRun
@@ -11,12 +10,8 @@ from pyplay.ledger.kinds.baseline_files import BASELINE_FILES
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.renaming import Naming
 from pyplay.ledger.machines import bindings_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.ledger.model import Document
-    from pyplay.ledger.store.sql import Ledger
+from pyplay.ledger.model import Document
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class _BaselineKind(DocumentKind[Header | None]):

@@ -1,17 +1,13 @@
 """One encrypted document per machine, with the expected state of its watched directories. See `ledger.baselines`."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode, b64encode
-from typing import TYPE_CHECKING, Any, override
+from typing import Any, override
 
 from pyplay.ledger.baselines import FileState, Manifest
 from pyplay.ledger.kinds.base import DocumentKind
 from pyplay.ledger.kinds.renaming import Naming
-
-if TYPE_CHECKING:
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class _BaselineFilesKind(DocumentKind[Manifest | None]):

@@ -8,17 +8,14 @@ Documents are not encrypted. So texts are masked, and what may be secret is stor
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from collections.abc import Callable, Collection, Mapping, Sequence
+from typing import Any, NamedTuple, override
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming, stack_and_host
 from pyplay.ledger.model import HOST_KIND, Document, Transaction
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class StepDigests(NamedTuple):

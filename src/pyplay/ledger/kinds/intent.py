@@ -4,10 +4,9 @@ A long loop would rewrite the document for each item, so a full document is move
 intent has the digest of that page as `earlier`.
 """
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any, override
+from collections.abc import Iterator
+from typing import Any, override
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.codec import dumps
@@ -15,11 +14,7 @@ from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
 from pyplay.ledger.model import INTENT_KIND, ChangeRecord, Document, Transaction
 from pyplay.ledger.moves import move_change
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 type Intents = list[ChangeRecord]
 

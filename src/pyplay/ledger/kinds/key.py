@@ -1,7 +1,5 @@
 """One document, named "", with a digest that identifies the key of the workspace's secrets."""
 
-from __future__ import annotations
-
 from pyplay.ledger.kinds.base import JsonKind
 
 KEY = JsonKind[str | None]("key", missing=None)

@@ -1,16 +1,12 @@
 """One document per scope, with the record of its machine. `ledger.machines` has its type, and says how it is used."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, override
+from typing import override
 
 from pyplay.ledger import machines
 from pyplay.ledger.kinds.base import JsonKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
 from pyplay.ledger.machines import MachineRecord
-
-if TYPE_CHECKING:
-    from pyplay.ledger.model import Document
+from pyplay.ledger.model import Document
 
 
 class _MachineKind(JsonKind[MachineRecord]):

@@ -1,15 +1,11 @@
 """One document per renaming, with its moves. Its name is a `timed_name`, like that of a run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, override
+from typing import Any, override
 
 from pyplay.ledger.kinds.base import DocumentKind
 from pyplay.ledger.moves import Move
-
-if TYPE_CHECKING:
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class _MovesKind(DocumentKind[Sequence[Move]]):

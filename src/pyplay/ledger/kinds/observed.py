@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from typing import Any, NamedTuple, override
 
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
+from pyplay.ledger.model import Document
 from pyplay.ledger.moves import apply_moves
-
-if TYPE_CHECKING:
-    from pyplay.ledger.model import Document
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class ObservedFile(NamedTuple):

@@ -6,14 +6,12 @@ It is separate from the host's record, because many tasks rewrite it.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from typing import Any, NamedTuple, override
 
 from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming
-
-if TYPE_CHECKING:
-    from pyplay.ledger.model import Document
-    from pyplay.ledger.store.sql import Ledger
+from pyplay.ledger.model import Document
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class WorkKey(NamedTuple):

@@ -1,7 +1,5 @@
 """One document per stack or playset, with the names of the projects that use it. See `ledger.projects`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyplay.ledger.kinds.base import JsonKind

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from typing import Any, NamedTuple, override
 
 from pyplay.base.source.read_log import Read
 from pyplay.ledger.kinds.base import DocumentKind
-
-if TYPE_CHECKING:
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class ReadSet(NamedTuple):

@@ -1,17 +1,12 @@
 """What renaming or forgetting hosts and stacks does to the names of documents."""
 
-from __future__ import annotations
-
 import hashlib
 import json
+from collections.abc import Collection, Sequence
 from enum import Enum, auto
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.moves import Move, apply_moves
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
 
 _STACK_DIGEST_LENGTH = 16
 

@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from collections.abc import Iterable
+from typing import Any, NamedTuple, override
 
 from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.ledger.model import Document
-    from pyplay.ledger.store.sql import Ledger
+from pyplay.ledger.model import Document
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class Renewal(NamedTuple):

@@ -5,18 +5,16 @@ Its name is that scope, followed by a digest of the machine's record.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from typing import Any, NamedTuple, override
 
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger import machines
 from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
+from pyplay.ledger.machines import MachineRecord
 from pyplay.ledger.model import Document, Key, LedgerEntry
 from pyplay.ledger.moves import move_entry
-
-if TYPE_CHECKING:
-    from pyplay.ledger.machines import MachineRecord
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class ReplacedMachine(NamedTuple):

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, override
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple, override
 
 from pyplay.ledger.kinds.base import DocumentKind
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class RevisionBlobs(NamedTuple):

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, TypedDict, Unpack, override
+from typing import Any, TypedDict, Unpack, override
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.state import timed_name
@@ -12,11 +13,7 @@ from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.base import DocumentKind
 from pyplay.ledger.locks import locks_of_others, now, process_name
 from pyplay.ledger.model import Document, Holder, Transaction
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -1,15 +1,11 @@
 """One document per machine on which a run with secrets has worked. See `ledger.secret_runs`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, override
+from typing import override
 
 from pyplay.ledger.kinds.base import JsonKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
-
-if TYPE_CHECKING:
-    from pyplay.ledger.model import Document
+from pyplay.ledger.model import Document
 
 type UncheckedFiles = Mapping[str, Sequence[str]]
 """For each stack that was applied since, the digests of the paths of those files that it has not checked."""

@@ -3,15 +3,11 @@
 After a rekey, it is encrypted, because the holders of the old key could test guesses against it.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, override
+from typing import Any, override
 
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.kinds.base import DocumentKind
-
-if TYPE_CHECKING:
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 SECRETS_NAME = "secrets"
 

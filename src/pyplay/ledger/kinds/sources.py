@@ -1,7 +1,5 @@
 """One document per set of inventory sources, with their names. Its own name is the value of `Claim.sources`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyplay.ledger.kinds.base import JsonKind

@@ -1,17 +1,13 @@
 """One document per run that has read other sources than earlier runs, with the renewals that it has replaced."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, override
+from typing import Any, override
 
 from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
 from pyplay.ledger.kinds.renewals import RENEWALS, Renewal, with_new_hosts
-
-if TYPE_CHECKING:
-    from pyplay.ledger.model import Document
-    from pyplay.ledger.store.sql import Ledger
+from pyplay.ledger.model import Document
+lazy from pyplay.ledger.store.sql import Ledger
 
 type ReplacedRenewals = Mapping[str, list[Renewal]]
 """By the name of the `RENEWALS` document that had them."""

@@ -3,8 +3,6 @@
 Its name is the digest of its JSON.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pyplay.ledger.kinds.base import JsonKind

@@ -4,20 +4,12 @@ A compromised host could otherwise put resources that the task never named into 
 answer a task that creates a user by saying that it has created a package, which a later prune would then remove.
 """
 
-from __future__ import annotations
+from collections.abc import Sequence
 
-from typing import TYPE_CHECKING
-
-from pyplay.base.source.shapes import is_scope_name
+from pyplay.base.source.shapes import ModuleOptions, ResultView, is_scope_name
 from pyplay.ledger.resources.entries import BadResourceError
-from pyplay.ledger.resources.model import DIGESTS, Change
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, ResultView
-    from pyplay.ledger.resources.declarations import DesiredResources
-    from pyplay.ledger.resources.model import Resource
+from pyplay.ledger.resources.model import DIGESTS, Change, Resource
+lazy from pyplay.ledger.resources.declarations import DesiredResources
 
 _IMPLIED_KINDS = ("path", "group")  # any module may affect these, such as a new user's home and group
 

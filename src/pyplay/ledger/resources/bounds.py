@@ -5,19 +5,13 @@ link each implied resource, such as a package's dependency, to the resources tha
 a list of one megabyte could take gigabytes on the controller.
 """
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Attributes, Change
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from pyplay.ledger.resources.model import Resource, ResourceId
+from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId
 
 _MAX_REPEATS = 16
 _MAX_REMOVED_TREES = 100

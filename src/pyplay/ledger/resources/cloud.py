@@ -8,18 +8,14 @@ for the first of two that is set.
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.shapes import is_list, is_map, is_scope_name
+from pyplay.base.source.shapes import ModuleOptions, is_list, is_map, is_scope_name
 from pyplay.ledger.resources.entries import is_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
 
 SHAPE = (
     "{scope: NAME, read: MODULE, read_args: {OPTION: '{ids}'}, found: PATH, id: PATH}; the other keys are name, "

@@ -1,7 +1,5 @@
 """What a directory holds that is about to be removed. `remote.module_utils.resources.contents` defines the keys."""
 
-from __future__ import annotations
-
 import math
 import re
 from typing import Any

@@ -9,30 +9,25 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import field
 from itertools import product
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source import inputs
 from pyplay.base.source.decoding import to_utf8
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import JsonObject, ModuleOptions, is_list, is_map
 from pyplay.base.source.text import SourceMap
 from pyplay.base.source.yaml import load_file, load_text
 from pyplay.ledger.resources import cloud
 from pyplay.ledger.resources.entries import is_name
 from pyplay.ledger.resources.model import Change, Resource, text_digest
 from pyplay.ledger.resources.undo import SHAPE, is_undo_table
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions
 
 FILE = "resources.yml"
 TOP_KEY = "pyplay_resources"

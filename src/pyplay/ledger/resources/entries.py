@@ -7,19 +7,15 @@ For example:
 These mappings are not the ledger's entries. A host may be compromised, so every field that it sends is validated.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.ledger.resources.bounds import exceeded_bound
 from pyplay.ledger.resources.contents import validate_contents
 from pyplay.ledger.resources.kept import altered_attributes, validate_undo_data
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _MAX_RESOURCES = 25_000
 _MAX_ITEMS = 1_000

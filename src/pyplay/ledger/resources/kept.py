@@ -41,21 +41,16 @@ The undo data is stored again whenever the resource changes. So a long `content`
 own, and is replaced by `REFERENCE` and that blob's digest.
 """
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any, TypeGuard
+from collections.abc import Callable, Collection
+from typing import Any, TypeGuard
 
 from pyplay.base.source.shapes import JsonObject, is_list, is_map
 from pyplay.ledger.resources.bounds import merged_or_latest
 from pyplay.ledger.resources.model import DIGESTS, Attributes
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import Transaction
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.codec import RowCodec
+lazy from pyplay.ledger.model import Transaction
+lazy from pyplay.ledger.store.sql import Ledger
 
 REFERENCE = "@"
 PLACE, INTERIM = "place", "interim"

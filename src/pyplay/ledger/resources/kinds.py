@@ -5,19 +5,14 @@ The host's side of a kind is its class in `remote.module_utils.resources`.
 
 # ruff: noqa: ARG002  # most kinds need only some of the arguments of `managed`
 # pyright: reportUnusedClass=false
-from __future__ import annotations
 
+from collections.abc import Collection
 from enum import IntEnum, auto
-from typing import TYPE_CHECKING, ClassVar
+from typing import ClassVar
 
 from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.shapes import is_list
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.ledger.resources.model import Attributes, Resource
+from pyplay.base.source.shapes import JsonObject, ModuleOptions, is_list
+lazy from pyplay.ledger.resources.model import Attributes, Resource
 
 MEMBERSHIP = "groups:"
 """`groups:adm` is watched instead of `groups` if a task only appends the group adm."""

@@ -11,12 +11,10 @@ import re
 from collections.abc import Mapping
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import JsonObject
+lazy from pyplay.base.source.shapes import JsonObject
 
 FILE_CONTENT = "file_content"
 """The attribute that holds the digest of the whole file, in a resource that is part of a file (such as a line).

@@ -1,13 +1,8 @@
 """Find the resources below a directory without looking at all others, since a host decides how many there are."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
+from collections.abc import Iterable, Iterator
 from operator import itemgetter
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 _path = itemgetter(0)
 

@@ -6,15 +6,13 @@ import json
 import os
 import time
 from abc import ABC, abstractmethod
+from collections.abc import Callable, Generator, Iterable, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.ledger.errors import ConflictError, DroppedError, LedgerError
 from pyplay.ledger.store.schema import prepare
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Sequence
 
 PATIENCE = 30.0
 """The seconds for which a connection that the server has ended is tried again, as during a restart or a failover."""

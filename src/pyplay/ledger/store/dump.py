@@ -6,23 +6,19 @@ from another ledger, or an outdated one.
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
-from __future__ import annotations
 
 import base64
 import json
+from collections.abc import Iterable, Iterator
 from itertools import chain, groupby, islice
-from typing import IO, TYPE_CHECKING, Any
+from typing import IO, Any
 
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import Key
 from pyplay.ledger.store.database import ROWS, Row, Statement
 from pyplay.ledger.store.statements import RAISE_VERSION
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 FORMAT = 10
 

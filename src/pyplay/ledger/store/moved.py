@@ -4,10 +4,8 @@ With `moved: [{from: "host:old", to: "host:new"}]`, the view has the entries and
 can thus show the effect without writing anything. The moves are stored just before the first write.
 """
 
-from __future__ import annotations
-
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.state import timed_name
@@ -19,16 +17,11 @@ from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.moves import MOVES
 from pyplay.ledger.kinds.renaming import Renaming
 from pyplay.ledger.machines import is_proven, renamed
-from pyplay.ledger.model import Document, Transaction
+from pyplay.ledger.model import Document, Key, LedgerEntry, Transaction
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.projects import move_projects
 from pyplay.ledger.selection import Fetched, Selection
 from pyplay.ledger.store.sql import Ledger
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from pyplay.ledger.model import Key, LedgerEntry
 
 
 class MovedLedger(Ledger):

@@ -5,13 +5,12 @@ when all of it has arrived. So no lock is held while data travels, and a control
 That is why psycopg binds the parameters in the client: in its pipeline mode, the server starts on the first statement.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import zlib
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import psycopg
 from psycopg.conninfo import conninfo_to_dict
@@ -21,9 +20,6 @@ from pyplay.ledger.errors import ConflictError, DroppedError, LedgerError
 from pyplay.ledger.store.database import FULL_DISK, ROWS, Database, Row, Statement, conflict
 from pyplay.ledger.store.postgres_connection import StalledError, WatchedConnection
 from pyplay.ledger.store.postgres_text import TextEscapes, unescaped
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
 
 # Migrations, and all writers of releases before 0.9, hold this advisory lock exclusively. Other writers share it.
 _DATABASE_LOCK = int.from_bytes(b"pyplay")

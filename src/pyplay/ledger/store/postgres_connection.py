@@ -7,18 +7,14 @@ after a silence, a second connection asks the server what has become of the stat
 false value if the socket is not ready.
 """
 
-from __future__ import annotations
-
 import os
 import time
+from collections.abc import Generator, Mapping
 from contextlib import closing
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Self
 
 import psycopg
 from psycopg.conninfo import make_conninfo
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping
 
 SILENCE = 20.0
 """The seconds without traffic after which the server is asked whether it is working on the statement."""

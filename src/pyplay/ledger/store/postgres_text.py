@@ -4,8 +4,6 @@ Only such characters are escaped, each on its own. So all other text is stored a
 An escape has five characters, which keeps the longest name of an entry within the limit of an index.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode, b64encode
 from typing import Any

@@ -5,26 +5,21 @@ user's, and may be a backup of this very ledger. The only exception is a page of
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
-from __future__ import annotations
 
 import zlib
-from typing import TYPE_CHECKING
 
 from pyplay.base.reencryption import Reencryption
 from pyplay.base.user import who_am_i
 from pyplay.ledger.codec import RowCodec, is_arguments, split_content
+from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.kinds.intent import INTENT, page_digests
 from pyplay.ledger.kinds.rekeyed import REKEYED
 from pyplay.ledger.kinds.secrets import SECRETS, SECRETS_NAME
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Transaction
-from pyplay.ledger.store.database import Statement
+from pyplay.ledger.store.database import Row, Statement
 from pyplay.ledger.store.dump import TABLES, row_batches
-
-if TYPE_CHECKING:
-    from pyplay.ledger.key import LedgerKey
-    from pyplay.ledger.store.database import Row
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def rekey(ledger: Ledger, new_key: LedgerKey) -> int:

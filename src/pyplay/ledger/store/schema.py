@@ -1,16 +1,12 @@
 """The ledger's tables, and the migrations that bring an older database up to date."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Sequence
+from typing import Any
 
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import HOST_KIND, REKEYED_KIND, Document
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 MIGRATIONS = (
     (

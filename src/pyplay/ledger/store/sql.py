@@ -7,32 +7,25 @@ The locks that keep two applies off one machine are another matter. Their rows a
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
-from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict
 from functools import lru_cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.ledger.codec import RowCodec, dumps
 from pyplay.ledger.errors import ConflictError, LedgerError, rekeyed_error
 from pyplay.ledger.lock_names import conflicting_locks
-from pyplay.ledger.model import WATCHES, ChangeRecord, Document, Holder, Key, LedgerEntry
+from pyplay.ledger.model import WATCHES, ChangeRecord, Document, Holder, Key, LedgerEntry, Transaction
 from pyplay.ledger.selection import Entries, Fetched, Selection
-from pyplay.ledger.store.database import ROWS, Row, Statement
+from pyplay.ledger.store.database import ROWS, Database, Row, Statement
 from pyplay.ledger.store.schema import check_version, documents_in, stored_kinds
 from pyplay.ledger.store.sqlite import Sqlite
 from pyplay.ledger.store.statements import MEMBER_KEY, indexable, member_prefix, statements_for
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from pyplay.ledger.key import LedgerKey
-    from pyplay.ledger.model import Transaction
-    from pyplay.ledger.store.database import Database
+lazy from pyplay.ledger.key import LedgerKey
 
 _ENTRIES = "SELECT scope, kind, name, version, body FROM pyplay_entries"
 _DOCUMENT_COLUMNS = "kind, name, body, version"

@@ -1,21 +1,17 @@
 """The embedded ledger: one SQLite file with a write-ahead log."""
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil
 import sqlite3
 import time
+from collections.abc import Iterable, Sequence
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.store.database import FULL_DISK, ROWS, Database, Row, Statement, conflict
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 _BUSY_TIMEOUT = 60.0  # seconds that a write waits for another one
 _MIN_FREE_BYTES = 1 << 16

@@ -5,22 +5,16 @@ version that was read, and is inserted only if its key is free. Otherwise a stat
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
-from __future__ import annotations
 
 import hashlib
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Sequence
+from typing import Any
 
-from pyplay.ledger.codec import dumps
-from pyplay.ledger.model import HOST_KIND, INTENT_KIND, REKEYED_KIND, Document, LedgerEntry
+from pyplay.ledger.codec import RowCodec, dumps
+from pyplay.ledger.model import HOST_KIND, INTENT_KIND, REKEYED_KIND, Document, LedgerEntry, Transaction
 from pyplay.ledger.store.database import ROWS, Row, Statement
 from pyplay.ledger.store.schema import HOST_RECORD_PARTS, MIGRATIONS
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import Transaction
 
 RAISE_VERSION = (
     Statement(f"SELECT 1 FROM pyplay_schema WHERE version > {len(MIGRATIONS)}", row_count=0),

@@ -13,11 +13,10 @@ within that transaction. That is safe, because each writer stores a blob togethe
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
-from __future__ import annotations
 
 import re
 from base64 import b64decode
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.codec import is_arguments
@@ -31,11 +30,7 @@ from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.prefetch import in_groups
 from pyplay.ledger.revisions import BLOB_PREFIX
 from pyplay.ledger.store.database import ROWS, Statement
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 _NAME_LENGTH = 32  # the hex digits of the digest that names a blob
 # The name of a file's saved text is derived from the file's digest. One within a longer string needs no text.

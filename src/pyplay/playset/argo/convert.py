@@ -1,9 +1,8 @@
 """Convert Argo CD ApplicationSet manifests into the text of a playset file."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 import yaml
 
@@ -16,9 +15,6 @@ from pyplay.playset.definition.schema import FILE
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import validate_sets
 from pyplay.playset.limits import Limits
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _FIELDS_BY_JSON_POINTER = {
     "/spec/source/targetRevision": "playbook.revision",

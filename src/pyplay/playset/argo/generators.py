@@ -1,19 +1,15 @@
 """Convert the generators and label selectors of an ApplicationSet into their playset equivalents."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Mapping
 from functools import reduce
 from itertools import product
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.combining import merge
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.playset.argo.node import Node, compact
 from pyplay.playset.argo.templates import parameter_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 _MAX_STARS = 4
 _API_PATHS = {"github": "/api/v3", "gitlab": "/api/v4", "gitea": "/api/v1"}

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.playset.argo.templates import translate
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 @dataclass(frozen=True)

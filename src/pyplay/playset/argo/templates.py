@@ -3,13 +3,8 @@
 Only parameters, `index` and a few pipeline functions are supported.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+from collections.abc import Callable
 
 _RENAMED = (
     (r"^nameNormalized$", "name_normalized"),

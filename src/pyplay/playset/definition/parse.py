@@ -1,10 +1,9 @@
 """Validate the YAML of a playset file, and convert it to `Playset` objects."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Iterator, Mapping
 from datetime import time
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from zoneinfo import ZoneInfo
 
 from pyplay.base.diagnostics.model import Diagnostic, Origin
@@ -17,9 +16,6 @@ from pyplay.playset.definition.selector import parse_selector
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.limits import Limits
 from pyplay.playset.values import contains_decrypted, encode
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
 
 _UNITS = {"d": DAY, "h": 3600, "m": 60, "s": 1, "": 1}
 

@@ -1,7 +1,5 @@
 """The schema of a playset file. Both validation and the JSON Schema for editors are derived from it."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
 from pyplay.playset.errors import PlaysetError
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 OPERATORS = ("In", "NotIn", "Exists", "DoesNotExist")
 

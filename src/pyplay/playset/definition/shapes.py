@@ -6,17 +6,15 @@ A *shape* describes the form that a value must have. It can validate a value, an
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
 
 
 class Shape(Protocol):

@@ -1,19 +1,14 @@
 """Load a playset's files, deciding which unquoted numbers and dates are text. See `base.source.as_typed`."""
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.as_typed import Keys
 from pyplay.base.source.shapes import is_list, is_map
-from pyplay.base.source.yaml import load_text, read_text
-
-if TYPE_CHECKING:
-    from pyplay.base.source.as_typed import Keys
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.base.source.yaml import OnWarning
+from pyplay.base.source.vault import VaultSecrets
+from pyplay.base.source.yaml import OnWarning, load_text, read_text
 
 _MAX_LENGTH = 200  # no version is longer, and Python refuses to print a huge number
 _TASKS = frozenset({"tasks", "on_delete"})

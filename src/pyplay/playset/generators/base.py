@@ -3,21 +3,18 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.playset.errors import PlaysetError
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.playset.endpoints import Endpoint
-    from pyplay.playset.git import Repositories
-    from pyplay.playset.limits import Limits
-    from pyplay.playset.templates import Templates
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.playset.endpoints import Endpoint
+lazy from pyplay.playset.git import Repositories
+lazy from pyplay.playset.limits import Limits
+lazy from pyplay.playset.templates import Templates
 
 Parameters = dict[str, Any]
 

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote
 
 from pyplay.base.dataclass import dataclass
@@ -13,11 +14,7 @@ from pyplay.galaxy.errors import ContentError, NotFoundError
 from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.limits import Limits
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.playset.endpoints import Endpoint
+lazy from pyplay.playset.endpoints import Endpoint
 
 _MAX_PAGES, _MAX_LISTING_ATTEMPTS = 1000, 4
 

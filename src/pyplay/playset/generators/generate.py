@@ -1,11 +1,10 @@
 """Run a generator of any kind. The generators `list`, `matrix` and `merge` are implemented here, too."""
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.shortening import shorten
@@ -22,9 +21,6 @@ from pyplay.playset.generators.scm import from_pull_requests, from_scm
 from pyplay.playset.limits import Limits
 from pyplay.playset.templates import contains_template
 from pyplay.playset.values import encode, for_display
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
 
 MAX_SETS = 100_000
 

@@ -1,10 +1,9 @@
 """The generator `git`: the directories of a repository, or the contents of its files."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.lfs import is_pointer
@@ -18,9 +17,6 @@ from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context, Parameters, normalize, validate_sets
 from pyplay.playset.git import DIRECTORY, LINK, SUBMODULE, TreeEntry
 from pyplay.playset.limits import Limits
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
 
 _MAX_BYTES = 32 << 20
 _UNREADABLE_HINT = "commit its files, or delete it; leaving it out with `exclude: true` removes its application"

@@ -1,21 +1,15 @@
 """The generator `inventory`: hosts or groups, selected by their labels and variables."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import Variables, is_map
 from pyplay.language.inventory.export import InventoryView
 from pyplay.language.inventory.patterns import select
 from pyplay.playset.definition.selector import as_list, parse_selector
 from pyplay.playset.generators.base import Context, Parameters, normalize
 from pyplay.playset.values import contains_decrypted
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import Variables
 
 
 def from_inventory(options: Mapping[str, Any], context: Context) -> list[Parameters]:

@@ -1,18 +1,14 @@
 """The generator `plugin`: a program or server that speaks the protocol of Argo CD's plugin generator."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context, Parameters, validate_sets
 from pyplay.playset.limits import Limits
 from pyplay.playset.values import encode, for_display
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters]:

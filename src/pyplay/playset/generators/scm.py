@@ -4,17 +4,13 @@ An item is selected if it passes any one of the `filters`. To pass a filter, it 
 conditions. A *forge* is a git hosting service.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any
 
 from pyplay.playset.generators.base import Context, Parameters, normalize
 from pyplay.playset.generators.forges import Forge, OddEntryError
 from pyplay.playset.templates import REMOTE_REPOSITORY
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
 
 _NO_FILTER: tuple[Mapping[str, Any], ...] = ({},)
 _NO_COMMIT = "the forge names no commit"

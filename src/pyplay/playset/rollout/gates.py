@@ -13,17 +13,13 @@ The status is never stored. It is recomputed from the members after every event,
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.playset.rollout.state import Job, Member, Override, Phase, Rollout
 from pyplay.report.shown import join_names
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.playset.definition.model import Playset
+lazy from pyplay.playset.definition.model import Playset
 
 _QUEUED = (Phase.WAITING, Phase.PENDING)
 UNMATCHED = "no step matches its labels"

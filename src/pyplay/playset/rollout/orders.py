@@ -7,18 +7,14 @@ fields of both.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Sequence
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.state import Member, Override, Phase, Rollout
 from pyplay.playset.rollout.transitions import restart
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.playset.definition.model import Playset
+lazy from pyplay.playset.definition.model import Playset
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,16 +5,12 @@ A *member* is one application in the rollout. A *job* syncs (plans and applies),
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.playset.rollout.gates import RolloutStatus, compute_status
 from pyplay.playset.rollout.state import QUEUED, Health, Job, Member, Override, Phase, Rollout
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from pyplay.playset.definition.model import Playset
+lazy from pyplay.playset.definition.model import Playset
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,16 +5,13 @@ To *sync* an application is to plan and apply its playbook. *Drift* is a change 
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from pyplay.base.dataclass import dataclass, replace
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.playset.application import Application
+lazy from pyplay.playset.application import Application
 
 QUEUED = "waiting for a free process and for its hosts"
 DRIFT_UNKNOWN = "cannot check for drift"

@@ -4,10 +4,8 @@ A *member* is one application in the rollout, and to *sync* it is to plan and ap
 run out of retries or missed its deadline. `state.py` explains the other fields.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from pyplay.playset.rollout.state import (
     DRIFT_UNKNOWN,
@@ -23,12 +21,8 @@ from pyplay.playset.rollout.state import (
     Rollout,
 )
 from pyplay.playset.values import digest
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.playset.application import Application
-    from pyplay.playset.definition.model import Playset
+lazy from pyplay.playset.application import Application
+lazy from pyplay.playset.definition.model import Playset
 
 MAX_HISTORY = 20
 

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from enum import StrEnum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.playset.rollout.gates import UNMATCHED, RolloutStatus, format_names
 from pyplay.playset.rollout.state import DRIFT_UNKNOWN, Override, Phase, Rollout
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
 
 
 class OverallStatus(StrEnum):

@@ -1,18 +1,14 @@
 """Running pyplay's own commands as child processes."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import threading
 import time
-from typing import IO, TYPE_CHECKING
+from collections.abc import Mapping, Sequence
+from typing import IO
+lazy from pathlib import Path
 
 from pyplay.playset.programs import terminate_group
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
 
 _TAIL_BYTES = 1 << 20
 _PLAIN_OUTPUT = {

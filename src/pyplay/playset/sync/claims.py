@@ -1,22 +1,16 @@
 """Prevent two applications from managing the same resource, such as one file on one host."""
 
-from __future__ import annotations
-
 import threading
+from collections.abc import Callable, Iterator, Sequence
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.kinds.application import APPLICATION
 from pyplay.ledger.model import Claim, Key
 from pyplay.playset.errors import PlaysetError
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.state.plan.render.document import HIDDEN
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.schema import PlanDocument
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.plan.model.schema import PlanDocument
 
 SHARED = "playset-shared-resource"
 

@@ -6,14 +6,18 @@ import json
 import os
 import re
 import tempfile
+from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
-from typing import IO, TYPE_CHECKING, Any
+from pathlib import Path
+from typing import IO, Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.templating.syntax import has_template
-from pyplay.playset.application import passed_parameters
+from pyplay.playset.application import Application, passed_parameters
 from pyplay.playset.clashes import Clashes
+from pyplay.playset.definition.model import Playset
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, JobEnd
@@ -23,16 +27,8 @@ from pyplay.playset.sync.outcomes import plan_outcome, run_outcome
 from pyplay.playset.values import digest, encode, is_tagged, to_yaml
 from pyplay.report.output import Output
 from pyplay.state.plan.render.plan_text import PlanText
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-    from pathlib import Path
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.playset.application import Application
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.sync.children import Children
-    from pyplay.state.plan.model.schema import OrphansDocument, PlanDocument
+lazy from pyplay.playset.sync.children import Children
+lazy from pyplay.state.plan.model.schema import OrphansDocument, PlanDocument
 
 _SYNTAX = frozenset({"true", "false", "none", "True", "False", "None"})  # Jinja cannot assign to these
 

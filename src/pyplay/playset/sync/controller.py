@@ -9,27 +9,23 @@ from __future__ import annotations
 
 import queue
 import time
+from collections.abc import Callable, Collection, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import field
 from functools import partial
 from queue import SimpleQueue
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from pyplay.base.dataclass import dataclass
+from pyplay.playset.definition.model import Playset
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.schedule import busy_hosts, schedule
-from pyplay.playset.rollout.state import Job
+from pyplay.playset.rollout.state import Job, JobEnd, Member, Rollout
 from pyplay.playset.rollout.transitions import finish
 from pyplay.playset.rollout.verdict import OverallStatus, Verdict, verdict
 from pyplay.playset.sync.events import Event, events_between, playset_event
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
-
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.rollout.state import JobEnd, Member, Rollout
-    from pyplay.playset.sync.store import RolloutStore
+lazy from pyplay.playset.sync.store import RolloutStore
 
 _POLL_SECONDS = 0.5  # how often the ledger is checked for an operator's commands, such as `pyplay playset pause`
 _MAX_THREADS = 1024

@@ -5,17 +5,15 @@ A *member* is the state of one application in a rollout (see `rollout/state.py`)
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import asdict
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.playset.definition.model import EventKind, Playset
 from pyplay.playset.rollout.state import DRIFT_UNKNOWN, LEAVING, NEW_APPLICATION, NEW_REVISION, QUEUED, Member, Rollout
 from pyplay.playset.rollout.verdict import OverallStatus, Verdict
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def timestamp(moment: float) -> str:

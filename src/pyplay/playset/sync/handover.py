@@ -13,27 +13,20 @@ Suppose that the host web1 moves from the application `blue` to `green`, and tha
 4. `left_behind` lists what only blue manages on web1. It stays with blue, and the user is told.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import Locks
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Transaction
+from pyplay.ledger.store.sql import Ledger
+from pyplay.playset.rollout.state import Rollout
 from pyplay.playset.sync.store import is_released, stored_member
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
-
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.playset.rollout.state import Rollout
-    from pyplay.state.plan.model.schema import OrphanGroup, OrphansDocument, RemovalDocument
+lazy from pyplay.state.plan.model.schema import OrphanGroup, OrphansDocument, RemovalDocument
 
 _LOCK_SECONDS = 30
 

@@ -3,18 +3,22 @@
 A *member* is the state of one application in a rollout. `rollout/state.py` lists the kinds of job.
 """
 
-from __future__ import annotations
-
 import io
 import shutil
 import time
+from collections.abc import Generator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.ledger.model import Key
 from pyplay.ledger.projects import has_resources
+from pyplay.ledger.store.sql import Ledger
+from pyplay.playset.application import Application
+from pyplay.playset.definition.model import Playset
 from pyplay.playset.errors import summary
 from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, Job, JobEnd, Member, Rollout
@@ -25,16 +29,7 @@ from pyplay.playset.sync.outcomes import drift_outcome, orphans_of
 from pyplay.report.output import Output
 from pyplay.report.shown import join_names
 from pyplay.state.plan.render.removals_text import totals_text, write_removals
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping, Sequence
-    from pathlib import Path
-
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.playset.application import Application
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.sync.children import Children
+lazy from pyplay.playset.sync.children import Children
 
 _MIN_CHECK_TIMEOUT = 60
 

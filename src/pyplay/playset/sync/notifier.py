@@ -1,19 +1,14 @@
 """Send events to the receivers (programs or URLs) that a playset lists under its `notify` key."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Self
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.playset.definition.model import EventKind, Playset
 from pyplay.playset.errors import summary
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.playset.endpoints import Endpoint
-    from pyplay.playset.sync.events import Event
+lazy from pyplay.playset.endpoints import Endpoint
+lazy from pyplay.playset.sync.events import Event
 
 _DEFAULT_EVENTS = (EventKind.DEGRADED, EventKind.UNKNOWN, EventKind.HELD, EventKind.COMPLETED, EventKind.ERROR)
 

@@ -3,19 +3,13 @@
 Only the exit code decides whether a run succeeded. The output supplies the reason and the status of each host.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Mapping
 
 from pyplay.base.shortening import shorten
 from pyplay.playset.rollout.state import Health, JobEnd
 from pyplay.report.failures import NO_LONGER_MATCHES, SEE_BELOW
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.state.plan.model.schema import PlanDocument
+lazy from pyplay.state.plan.model.schema import PlanDocument
 
 _MAX_REASON = 240
 _RECAP = re.compile(r"^(\S+) +: ok=\d+ +changed=(\d{1,9}) +unreachable=(\d{1,9}) +failed=(\d{1,9})", re.MULTILINE)

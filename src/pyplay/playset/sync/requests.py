@@ -3,27 +3,21 @@
 The docstring of `pyplay.playset` explains the terms, such as rollout and member.
 """
 
-from __future__ import annotations
-
 import time
+from collections.abc import Collection
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.playset.definition.model import Playset
 from pyplay.playset.errors import PlaysetError
+from pyplay.playset.project import Project
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
+from pyplay.playset.rollout.state import Rollout
 from pyplay.playset.rollout.verdict import OverallStatus, Verdict, verdict
 from pyplay.playset.sync.events import events_between, playset_event
 from pyplay.playset.sync.syncer import exit_code
 from pyplay.playset.text import Line
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.project import Project
-    from pyplay.playset.rollout.state import Rollout
 
 _POLL_SECONDS = 0.3
 

@@ -7,12 +7,12 @@ version of that document shows whether anything has changed.
 The ledger groups resources into *stacks*. Each application has a stack with the same name.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Callable, Collection
 from dataclasses import fields, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.errors import ConflictError, LedgerError
 from pyplay.ledger.kinds.application import APPLICATION
 from pyplay.ledger.kinds.playset import PLAYSET
@@ -23,16 +23,11 @@ from pyplay.ledger.model import Transaction
 from pyplay.ledger.moves import Move
 from pyplay.ledger.projects import has_resources
 from pyplay.ledger.store.moved import MovedLedger
+from pyplay.ledger.store.sql import Ledger
 from pyplay.playset.application import Application
 from pyplay.playset.errors import PlaysetError, summary
 from pyplay.playset.rollout.state import Deployment, Health, Job, Member, Override, Phase, Rollout
 from pyplay.playset.rollout.transitions import with_sync
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.store.sql import Ledger
 
 _FORMAT = 2
 _ATTEMPTS = 50

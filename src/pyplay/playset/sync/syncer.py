@@ -4,47 +4,39 @@ The *playset controller* is the loop that starts and watches the applies of a ro
 controller process of a playbook run. The docstring of `pyplay.playset` explains the other terms.
 """
 
-from __future__ import annotations
-
 import gc
 import shutil
 import signal
 import time
+from collections.abc import Callable, Collection, Generator, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.diagnostic_text import render_text
 from pyplay.ledger.errors import LockedError
 from pyplay.ledger.locks import Locks
 from pyplay.playset.compare import Action
-from pyplay.playset.definition.model import DAY, EventKind
+from pyplay.playset.definition.model import DAY, EventKind, Playset
 from pyplay.playset.documents import reconcile_document
 from pyplay.playset.errors import PlaysetError, summary
 from pyplay.playset.git import MIRRORS, mirror_name
 from pyplay.playset.project import WATCHING, Project, check_names
 from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
-from pyplay.playset.rollout.state import Phase
+from pyplay.playset.rollout.state import Phase, Rollout
 from pyplay.playset.rollout.transitions import recover, refresh, remove
 from pyplay.playset.rollout.verdict import OverallStatus, verdict
 from pyplay.playset.snapshots import remove_unused
 from pyplay.playset.sync.controller import Controller, ManagedPlayset
+from pyplay.playset.sync.events import Event
 from pyplay.playset.sync.notifier import Notifier
 from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.text import Line, orphans_text, reconcile_lines
 from pyplay.report.live.rows import Row, format_duration
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterator, Sequence
-    from pathlib import Path
-
-    from pyplay.playset.definition.model import Playset
-    from pyplay.playset.rollout.state import Rollout
-    from pyplay.playset.sync.events import Event
 
 WAITING = 3
 """The exit code of a sync that stops because it must wait for an approval, or for a time at which syncs are allowed."""

@@ -1,20 +1,15 @@
 """Use an Ansible cache plugin to store facts or inventories. Keys and values are the same as in ansible-core."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source.json_cache import SCHEMA_PREFIX, short_key, unwrap_payload, wrap_payload
 from pyplay.plugins.isolation.containment import as_warning, contain_errors
 from pyplay.plugins.isolation.process import PluginProcess
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
+from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
 
 
 class PluginCache:

@@ -15,10 +15,12 @@ What a service has answered, such as an instance's tag, is data.
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Generator, Sequence
 from contextlib import contextmanager
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError
 from pyplay.base.diagnostics.libraries import ABSENT, library_command
@@ -30,9 +32,12 @@ from pyplay.base.source.json_events import is_json
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.text import may_be_evaluated
 from pyplay.base.source.vault import VaultText
+from pyplay.language.inventory.fragment import Fragment
+from pyplay.language.inventory.model import Inventory
 from pyplay.language.inventory.parsers import document
 from pyplay.language.inventory.trust import trusted
 from pyplay.language.templating.lookup_call import lookup_call
+from pyplay.language.templating.templar import Templar
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleFileNotFound, AnsibleParserError
 from pyplay.plugins.api.ansible.inventory.data import InventoryData
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
@@ -41,21 +46,12 @@ from pyplay.plugins.api.ansible.plugins.vars import VarsLoader
 from pyplay.plugins.api.construct import Constructor
 from pyplay.plugins.api.inventory_cache import InventoryCache
 from pyplay.plugins.api.inventory_values import copied, opened
-from pyplay.plugins.api.members import Host
+from pyplay.plugins.api.members import Group, Host
 from pyplay.plugins.api.templar import PluginTemplar
 from pyplay.plugins.loading.class_plugins import PLUGIN_FAILURES, LoadedPlugin, PluginFile, describe_exception
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.language.inventory.context import ParseContext
-    from pyplay.language.inventory.fragment import Fragment
-    from pyplay.language.inventory.layers import VarsSource
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.templating.templar import Templar
-    from pyplay.plugins.adapters.user_plugins import UserPlugins
-    from pyplay.plugins.api.members import Group
+lazy from pyplay.language.inventory.context import ParseContext
+lazy from pyplay.language.inventory.layers import VarsSource
+lazy from pyplay.plugins.adapters.user_plugins import UserPlugins
 
 
 @dataclass(frozen=True, slots=True)

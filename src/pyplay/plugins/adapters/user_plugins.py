@@ -11,12 +11,12 @@ Source: the Ansible documentation, "Adding modules and plugins locally" and "Dev
 
 # ruff: noqa: PTH118  # pathlib would normalize the paths
 
-from __future__ import annotations
-
 import os
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from jinja2 import defaults
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -25,24 +25,22 @@ from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, Collections
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.late import LateFunctions
 from pyplay.language.templating.lookups.registry import LOOKUPS
 from pyplay.language.templating.marks import is_lazy
 from pyplay.language.templating.tests.registry import TESTS
 from pyplay.plugins.loading.collection_plugins import CollectionPlugins
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.language.templating.filters.registry import FILTERS
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.plugins.adapters.cache_plugins import PluginCache
+lazy from pyplay.plugins.api.ansible.plugins.lookup import as_lookup
+lazy from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile, describe_exception
+lazy from pyplay.plugins.loading.environment import PluginEnvironment
+lazy from pyplay.plugins.loading.instances import Instance, Instances
+lazy from pyplay.transport.shipping.search import ModuleSearch
 
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.language.templating.late import LateFunctions
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.plugins.adapters.cache_plugins import PluginCache
-    from pyplay.plugins.loading.class_plugins import ClassPlugins
-    from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.plugins.loading.instances import Instances
-    from pyplay.transport.shipping.search import ModuleSearch
-
-    OnWarning = Callable[[Diagnostic], None]
+type OnWarning = Callable[[Diagnostic], None]
 
 KINDS = ("filter", "test", "lookup")
 
@@ -106,8 +104,6 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
 
     def _redirect_target(self, name: str) -> Callable[..., Any] | None:
         """Like `resolve`, but Jinja's own filters and tests count as built in."""
-        from jinja2 import defaults  # noqa: PLC0415  # listings load no template engine
-
         return self.resolve(name) or vars(defaults).get(f"DEFAULT_{self.kind.upper()}S", {}).get(short_name(name))
 
     def __iter__(self) -> Iterator[str]:
@@ -148,9 +144,6 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
 
         If it is broken, warn and return an empty dict.
         """
-        from pyplay.plugins.loading.class_plugins import PluginFile, describe_exception  # noqa: PLC0415  # only if there are plugins
-        from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415
-
         class_name = f"{self.kind.title()}Module"
 
         def load() -> Instance:
@@ -176,9 +169,6 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
 
         @cache
         def load() -> Instances:
-            from pyplay.plugins.api.ansible.plugins.lookup import as_lookup  # noqa: PLC0415  # only if there are plugins
-            from pyplay.plugins.loading.instances import Instance, Instances  # noqa: PLC0415
-
             plugin_env, options = self._plugin_env(), list[Any]()
 
             def instance() -> Instance:
@@ -329,8 +319,6 @@ class UserPlugins:
     @cached_property
     def classes(self) -> ClassPlugins:
         """The loader of the plugins that are one class in a file."""
-        from pyplay.plugins.loading.class_plugins import ClassPlugins  # noqa: PLC0415  # only if there are plugins
-
         return ClassPlugins(self._collections or Collections(), self.folders, self.plugin_env)
 
     def cache(self, name: str, options: Mapping[str, Any]) -> PluginCache | None:
@@ -338,8 +326,6 @@ class UserPlugins:
 
         It is loaded at its first use.
         """
-        from pyplay.plugins.adapters.cache_plugins import PluginCache  # noqa: PLC0415  # only if there are plugins
-
         file, seconds = self.classes.find("cache", name), getattr(self._settings, "plugin_timeout", 0)
         return file and PluginCache(self.classes, file, options, seconds=seconds, on_warning=self._on_warning)
 
@@ -397,8 +383,6 @@ class UserPlugins:
         return (BUILTIN_PREFIX + short, f"{kind}/{short}.py") if is_built_in else None
 
     def _locate_module(self, name: str, collections: Sequence[str]) -> tuple[str, str] | None:
-        from pyplay.transport.shipping.search import ModuleSearch  # noqa: PLC0415  # rarely needed
-
         search = self._search() if self._search else ModuleSearch(None, collections=self._collections)
         roles = list(self._base_directories)
         try:
@@ -415,6 +399,4 @@ class UserPlugins:
 
 def _builtin_functions(kind: str) -> LateFunctions:
     # only needed if a plugin loads other plugins
-    from pyplay.language.templating.filters.registry import FILTERS  # noqa: PLC0415
-
     return {"filter": FILTERS, "test": TESTS, "lookup": LOOKUPS}[kind]

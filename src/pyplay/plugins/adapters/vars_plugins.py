@@ -5,11 +5,10 @@ of the inventory. At stage `task` it runs when a host's variables are needed. St
 Source: the Ansible documentation, "Vars plugins"; the order was observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.fork_safety import ForkSafeLock
@@ -18,25 +17,20 @@ from pyplay.base.source.combining import add_vars
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import SourceMap
-from pyplay.base.source.vault import Secret
+from pyplay.base.source.vault import Secret, VaultSecrets
 from pyplay.language.collections.homes import home_hint
+from pyplay.language.inventory.varfiles import VarsFiles
 from pyplay.plugins.api.ansible.plugins.vars import VarsLoader
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.members import Group, Host
 from pyplay.plugins.isolation.containment import contain_errors
 from pyplay.plugins.isolation.process import EXIT_SECONDS, PluginProcess
+from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.inventory.layers import VarsSource
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.inventory.varfiles import VarsFiles
-    from pyplay.plugins.adapters.user_plugins import UserPlugins
-    from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.inventory.layers import VarsSource
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.plugins.adapters.user_plugins import UserPlugins
 
 _DECRYPTING = frozenset({"community.sops.sops"})
 """Plugins whose strings are secrets, like those of a vaulted file."""

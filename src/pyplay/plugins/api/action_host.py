@@ -1,13 +1,9 @@
 """The services that `ActionBase` needs from the worker that runs it."""
 
-from __future__ import annotations
+from collections.abc import Mapping, Sequence
+from typing import Any, Protocol
 
-from typing import TYPE_CHECKING, Any, Protocol
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.source.shapes import Variables
 
 
 class ActionHost(Protocol):

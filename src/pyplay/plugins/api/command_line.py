@@ -3,13 +3,10 @@
 Source: the keys were observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
 
 _SAME_NAME = (
     "verbosity", "private_key_file", "timeout", "ssh_common_args", "ssh_extra_args", "force_handlers", "become",

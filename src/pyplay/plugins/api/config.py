@@ -1,21 +1,17 @@
 """`ansible.constants.config`: plugins' access to other plugins' options, and to settings with their origins."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Mapping
+from configparser import ConfigParser
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.ini import read_ini
 from pyplay.base.source import inputs
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleUndefinedConfigEntry
 from pyplay.plugins.api.plugin_options import PluginOptions
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from configparser import ConfigParser
-
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.base.config.catalogue import Catalogue, plain_value
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 
 class PluginConfig:
@@ -101,8 +97,6 @@ class PluginConfig:
         return read_ini(self._config_file)
 
     def _setting(self, name: str) -> tuple[Any, str]:
-        from pyplay.base.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # large, and rarely needed
-
         if self._settings is None:
             raise AnsibleError("settings are not available here")
         entry = Catalogue(self._settings, os.environ, inputs.getcwd()).find(name)

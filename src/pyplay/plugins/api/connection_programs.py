@@ -1,7 +1,5 @@
 """What `ansible.plugins.connection.local` and `ansible.plugins.connection.ssh` have in common."""
 
-from __future__ import annotations
-
 import os
 import select
 import shlex

@@ -7,25 +7,21 @@ Source: the documentation of Ansible's `constructed` inventory plugin; observed 
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.source.combining import combine_layers
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Variables, is_list, is_map
 from pyplay.base.source.text import Trusted, origin_of, origin_of_key
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.syntax import has_template
 from pyplay.plugins.api.ansible.errors import AnsibleTemplateError
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import Variables
+lazy from pyplay.base.config.settings import Settings
 
 
 class _Entry(NamedTuple):

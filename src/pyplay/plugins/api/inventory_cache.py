@@ -1,10 +1,8 @@
 """The cache of an inventory plugin's results: in memory, and in files between runs."""
 
-from __future__ import annotations
-
 import datetime as dt
-from collections.abc import Iterator, MutableMapping
-from typing import TYPE_CHECKING, Any, Protocol
+from collections.abc import Callable, Iterator, Mapping, MutableMapping
+from typing import Any, Protocol
 
 from pyplay.base.source.name_facts import CHECKED
 from pyplay.base.source.shapes import is_list, is_map
@@ -12,9 +10,6 @@ from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.base.source.vault import Secret, VaultText
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.inventory_values import closed
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 _TYPE = "__pyplay_type"
 """`{_TYPE: "date", "value": "2020-01-02"}` stands for a value of a type that JSON lacks."""

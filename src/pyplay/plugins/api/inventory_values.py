@@ -1,18 +1,12 @@
 """Convert values on their way to an inventory plugin, and from it into the inventory."""
 
-from __future__ import annotations
-
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.base.source.text import SourceList, SourceMap
 from pyplay.base.source.vault import VaultText
 from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.templar import Templar
 
 
 def copied(value: Any, convert: Callable[[Any], Any] = lambda scalar: scalar) -> Any:

@@ -1,20 +1,14 @@
 """Layer user functions over the built-in ones, loading each on first use."""
 
-from __future__ import annotations
-
 from collections import ChainMap
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Callable, Iterator, Mapping, MutableMapping
+from typing import Any, cast
 
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
+from pyplay.language.templating.late import LateFunctions
 from pyplay.language.templating.lookups.registry import LOOKUPS
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, MutableMapping
-
-    from pyplay.language.templating.late import LateFunctions
-
-    Functions = Mapping[str, Callable[..., Any]]
+type Functions = Mapping[str, Callable[..., Any]]
 
 
 class _ShortNameFallback(Mapping[str, "Callable[..., Any]"]):

@@ -1,18 +1,12 @@
 """Our versions of Ansible's `VariableManager` and `InventoryManager`, which plugins get from plays and tasks."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Sequence
+from typing import Any
 
 from pyplay.language.inventory.patterns import select_names
-from pyplay.plugins.api.members import Group, Host
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.plugins.api.members import OnChange
+from pyplay.plugins.api.members import Group, Host, OnChange
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.language.inventory.model import Inventory
 
 
 class InventoryManager:

@@ -4,23 +4,18 @@ With an `inventory`, such an object shows a member of the run's inventory, and r
 belongs to the `InventoryData` that an inventory plugin fills, and only then can it join or leave a group.
 """
 
-from __future__ import annotations
-
 import uuid
+from collections.abc import Callable, Iterable, Mapping
 from enum import Enum
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Self
 
 from pyplay.base.source.combining import add_vars
 from pyplay.language.inventory import members
 from pyplay.plugins.api.ansible.errors import AnsibleError
+lazy from pyplay.language.inventory.model import Inventory
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.language.inventory.model import Inventory
-
-    OnChange = Callable[[Mapping[str, Any]], None]
+type OnChange = Callable[[Mapping[str, Any]], None]
 
 PRIORITY = "ansible_group_priority"
 

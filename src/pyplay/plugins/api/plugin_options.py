@@ -1,13 +1,12 @@
 """Resolve the options of users' plugins, of all kinds, as their DOCUMENTATION declares them."""
 
-from __future__ import annotations
-
 import os
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
+from configparser import ConfigParser
 from contextlib import suppress
 from decimal import Decimal
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2.nativetypes import NativeEnvironment
 
@@ -21,12 +20,7 @@ from pyplay.language.templating.filters.plain import is_listlike, short_repr
 from pyplay.language.templating.undefined import Undefined, UndefinedUse
 from pyplay.plugins.api.ansible.errors import AnsibleOptionsError, AnsibleRequiredOptionError
 from pyplay.plugins.api.text import boolean
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-    from configparser import ConfigParser
-
-    from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.secrets import SecretTexts
 
 _DIRECT, _DEFAULT, _ENV = "Direct", "default", "env: "
 

@@ -1,13 +1,9 @@
 """The base of the plugins in a network device's session."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 class ResolvedOptions(AnsiblePlugin):

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, Protocol
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.language.collections.finder import Collections
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.plugins.api.config import PluginConfig
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.collections.finder import Collections
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.plugins.api.config import PluginConfig
 
 
 class PluginFinder(Protocol):

@@ -1,18 +1,14 @@
 """Create a template environment that has all of pyplay's built-in filters, tests and lookups."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.language.templating.filters.registry import FILTERS
 from pyplay.language.templating.tests.registry import TESTS
 from pyplay.plugins.api.layered import all_lookups, layer_functions
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    Functions = Mapping[str, Callable[..., Any]]
+type Functions = Mapping[str, Callable[..., Any]]
 
 
 def standard_environment(

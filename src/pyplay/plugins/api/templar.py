@@ -2,15 +2,14 @@
 
 # ruff: noqa: SLF001  # a templar sets up its own copies
 
-from __future__ import annotations
-
 import ast
 import copy
 import re
 import sys
+from collections.abc import Callable, Generator, Sequence
 from contextlib import contextmanager
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import jinja2
 
@@ -18,9 +17,10 @@ from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Variables, is_list, is_map
 from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.templating.atoms import Placeholder
+from pyplay.language.templating.environment import TemplateEnvironment
 from pyplay.language.templating.filters.plain import is_listlike
 from pyplay.language.templating.scope import MapScope
 from pyplay.language.templating.syntax import has_template
@@ -34,12 +34,6 @@ from pyplay.plugins.api.ansible.errors import (
 from pyplay.plugins.api.standard import standard_environment
 from pyplay.plugins.api.variables import with_plugin_variables
 from pyplay.tasks.contract.values import explain
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.environment import TemplateEnvironment
 
 
 @cache

@@ -5,29 +5,22 @@ place, which it can change, copy, dump and pickle. Each value is fetched when it
 Source: observed with ansible-core 2.22.
 """
 
-from __future__ import annotations
-
 import copy
 from collections import deque
-from typing import TYPE_CHECKING, Any, Self, cast
+from collections.abc import Callable, Collection, Iterable
+from typing import Any, Self, cast
 
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Variables, is_list, is_map
 from pyplay.base.source.text import Computed, SourceList, SourceMap, Trusted
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.language.templating.atoms import ATOMS, AtomList
 from pyplay.language.templating.context import NameView, ScopeContext, VarsView
 from pyplay.language.templating.guarded import GuardedDict, GuardedList
 from pyplay.language.templating.lazy import RAW_MAP, LazyCopy, LazyMap
-from pyplay.language.templating.scope import MISSING, ScopeWrapper, Unconnected
+from pyplay.language.templating.scope import MISSING, Scope, ScopeWrapper, Unconnected
 from pyplay.language.templating.values import defined_members
 from pyplay.language.variables.magic import FALLBACKS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.scope import Scope
-    from pyplay.plugins.api.managers import InventoryManager
+lazy from pyplay.plugins.api.managers import InventoryManager
 
 MIN_ENTRIES = 16
 _MIN_VALUES = 5000  # at all depths
@@ -217,8 +210,6 @@ class HostVars(_Variables):
     @property
     def _inventory(self) -> InventoryManager:
         """The hosts and groups. Plugins know this private attribute of ansible-core."""
-        from pyplay.plugins.api.managers import InventoryManager  # noqa: PLC0415  # few plugins use it
-
         manager = self.pyplay_view._manager  # noqa: SLF001  # a public name would be visible in templates
         return InventoryManager(manager.inventory, manager.options.limit)
 

@@ -4,28 +4,23 @@ Published callbacks also call the methods that start with an underscore, so thos
 Source: the Ansible documentation, "Developing plugins", and the calls that published callbacks make.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import Result, ResultView
 from pyplay.plugins.api.ansible.plugins import callback
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain, strip_internal_keys
+from pyplay.plugins.api.plugin_options import PluginOptions
 from pyplay.report.assembly import display_options_of
 from pyplay.report.dump import dump
 from pyplay.report.lines import host_and_delegate
 from pyplay.report.shown import clean, is_debug, is_verbose
 from pyplay.report.yaml_dump import dump_yaml
 from pyplay.tasks.contract.events import CENSORED_ITEM
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import Result, ResultView
-    from pyplay.plugins.api.config import PluginConfig
-    from pyplay.plugins.api.plugin_options import PluginOptions
-    from pyplay.plugins.callbacks.console import Console
+lazy from pyplay.plugins.api.config import PluginConfig
+lazy from pyplay.plugins.callbacks.console import Console
 
 
 def ignore(*_: Any, **__: Any) -> None:

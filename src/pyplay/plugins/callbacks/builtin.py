@@ -4,8 +4,6 @@ They print the same lines as pyplay's reporters of the same names. Unlike those 
 and call the helper methods that subclasses commonly override.
 """
 
-from __future__ import annotations
-
 import json
 from functools import cached_property
 from typing import Any

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import re
 import sys
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.report.colour import colour_code, paint
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.report.output import Output
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.report.output import Output
 
 _COLOUR = re.compile(r"(\x1b\[[0-9;]*m)")
 _HOST_COLUMNS = 26

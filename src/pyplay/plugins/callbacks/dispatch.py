@@ -1,10 +1,9 @@
 """Load one callback plugin and call its methods, in the process that was forked for that plugin."""
 
-from __future__ import annotations
-
 import os
-from contextlib import contextmanager, nullcontext
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Generator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError, PluginExit
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
@@ -12,15 +11,9 @@ from pyplay.plugins.callbacks import base, runner_pace
 from pyplay.plugins.callbacks.results import CallbackTaskResult
 from pyplay.plugins.isolation.containment import PluginLostError, as_warning, contain_errors
 from pyplay.plugins.isolation.forking import exit_status
-from pyplay.plugins.loading.class_plugins import describe_exception
+from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile, describe_exception
 from pyplay.report.names import stdout_only_warning
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
-    from contextlib import AbstractContextManager
-
-    from pyplay.plugins.callbacks.run_access import RunAccess
-    from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
+lazy from pyplay.plugins.callbacks.run_access import RunAccess
 
 START_EVENTS = ("playbook_on_start", "playbook_on_task_start", "playbook_on_handler_task_start")
 _HOST_EVENTS = ("runner_", "on_file_diff", "playbook_on_notify")

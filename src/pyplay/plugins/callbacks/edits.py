@@ -6,18 +6,15 @@ They are copies in the plugin's process. Added tags are passed on to the run, an
 from __future__ import annotations
 
 import copy
+from collections.abc import Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.keywords import KEYWORDS
 from pyplay.language.playbook.model import LoopControl
 from pyplay.scheduler.render import flattened
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.language.playbook.loader import PlaybookLoader
+lazy from pyplay.language.playbook.loader import PlaybookLoader
 
 _NAMES = frozenset({
     *KEYWORDS, "async_val", "loop_with", "only_tags", "skip_tags", "_entries", "_task_blocks", "_default_vars",

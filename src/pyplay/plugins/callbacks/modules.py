@@ -1,10 +1,9 @@
 """The `ansible.*` modules that only callback plugins import."""
 
-from __future__ import annotations
-
 import multiprocessing
+from collections.abc import Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.fragments import callback_options
 from pyplay.base.diagnostics.errors import PlaybookError
@@ -14,14 +13,10 @@ from pyplay.plugins.callbacks import builtin, views
 from pyplay.plugins.callbacks.base import CallbackBase, default_methods
 from pyplay.plugins.callbacks.results import AggregateStats, CallbackTaskResult
 from pyplay.report.colour import COLOUR_CODES, colour_code
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.plugins.adapters.user_plugins import UserPlugins
-    from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
-    from pyplay.plugins.callbacks.console import Console
-    from pyplay.plugins.callbacks.run_access import RunAccess
+lazy from pyplay.plugins.adapters.user_plugins import UserPlugins
+lazy from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
+lazy from pyplay.plugins.callbacks.console import Console
+lazy from pyplay.plugins.callbacks.run_access import RunAccess
 
 
 def register_modules(

@@ -4,24 +4,19 @@ A plugin that reports to another system must not take the plan for a run. So it 
 plays and tasks, and each of its methods is ended before it writes a file, starts a program or opens a connection.
 """
 
-from __future__ import annotations
-
 import builtins
 import os
 import sys
+from collections.abc import Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.reserved import RESERVED_TAGS
 from pyplay.language.playbook.tags import ALWAYS, NEVER
 from pyplay.plugins.callbacks.dispatch import START_EVENTS, Callback
 from pyplay.plugins.isolation.confinement import Stopped, confine_new_threads, confined
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.plugins.loading.class_plugins import ClassPlugins
+from pyplay.plugins.loading.class_plugins import ClassPlugins
 
 
 class PlannedCallback(Callback):

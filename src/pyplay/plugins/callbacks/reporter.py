@@ -6,23 +6,16 @@ that imitate Ansible's plays and tasks (see `views`).
 Source of the order of the calls: observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.language.playbook.model import TaskKind
 from pyplay.plugins.callbacks import views
 from pyplay.plugins.callbacks.builtin import is_lock_step
 from pyplay.plugins.callbacks.results import AggregateStats, CallbackTaskResult
 from pyplay.scheduler.render import Renderer
+from pyplay.tasks.contract import events
 from pyplay.tasks.contract.events import Reporter
-from pyplay.tasks.contract.messages import ItemResult
-
-if TYPE_CHECKING:
-    from pyplay.plugins.callbacks.dispatch import Callback
-    from pyplay.plugins.callbacks.run_access import RunAccess
-    from pyplay.tasks.contract import events
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import ItemResult, TaskResult
+lazy from pyplay.plugins.callbacks.dispatch import Callback
+lazy from pyplay.plugins.callbacks.run_access import RunAccess
 
 _PROMPT_ARGUMENTS = (
     ("name", None), ("private", True), ("prompt", None), ("encrypt", None), ("confirm", False), ("salt_size", None),

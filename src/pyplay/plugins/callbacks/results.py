@@ -1,22 +1,16 @@
 """Results and statistics as callback plugins see them. Source: observed with ansible-core 2.21."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Result, ResultView, is_list, is_map
 from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 from pyplay.report.shown import censor, is_gathered_facts
 from pyplay.tasks.contract.messages import ItemResult, TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import Result, ResultView
-    from pyplay.plugins.api.members import Host
-    from pyplay.plugins.callbacks.views import Task
-    from pyplay.tasks.contract.events import HostStats
+lazy from pyplay.plugins.api.members import Host
+lazy from pyplay.plugins.callbacks.views import Task
+lazy from pyplay.tasks.contract.events import HostStats
 
 _VERBOSITY_KEYS = frozenset({"_ansible_verbose_always", "_ansible_verbose_override"})
 

@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import field
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.paths import is_file
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
 from pyplay.base.source.yaml import load_file
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.variables.changes import change_inventory
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
 from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
@@ -23,18 +26,12 @@ from pyplay.plugins.api.variables import for_plugin
 from pyplay.plugins.callbacks.edits import Edits, Watched
 from pyplay.plugins.isolation.confinement import confined
 from pyplay.scheduler.render import Renderer
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.scheduler.context import TemplarSource
-    from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.scheduler.context import TemplarSource
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,8 +5,6 @@ file later. If the id is used again before then, the first event is overwritten.
 again, when a task runs under `strategy: free`, and when the next playbook starts.
 """
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

@@ -6,14 +6,13 @@ becomes of a plugin's changes to a view.
 Source: the attributes that published callbacks read, observed with ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import uuid
+from collections.abc import Iterable
 from functools import cached_property
 from itertools import groupby
 from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.language.playbook import model
 from pyplay.language.playbook.compile import compile_play, compile_role, role_handlers
@@ -27,12 +26,8 @@ from pyplay.plugins.api.ansible.vars.clean import copy_as_plain
 from pyplay.plugins.callbacks.edits import Tagging, Watched
 from pyplay.report.masking import mask_value
 from pyplay.scheduler.render import flattened
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.plugins.callbacks.run_access import RunAccess
-    from pyplay.tasks.contract.events import PlayStart
+from pyplay.tasks.contract.events import PlayStart
+lazy from pyplay.plugins.callbacks.run_access import RunAccess
 
 _LOOP_CONTROL = ("break_when", "extended", "extended_allitems", "index_var", "label", "loop_var", "pause")
 

@@ -3,19 +3,14 @@
 The warnings are passed to Ansible's `Display` object, because tools such as ansible-runner patch it to capture them.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Severity
+from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
+from pyplay.base.source.shapes import ResultView
 from pyplay.report.reporters.quiet import QuietReporter
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import Warned
+from pyplay.tasks.contract.events import Warned
+lazy from pyplay.report.output import Output
 
 
 class DisplayWarnings(QuietReporter):

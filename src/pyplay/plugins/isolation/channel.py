@@ -1,18 +1,13 @@
 """Send pickled messages and file descriptors between a pyplay process and the child that it forked for a plugin."""
 
-from __future__ import annotations
-
 import io
 import os
 import pickle
 import socket
 import struct
 import time
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 _LENGTH = struct.Struct("<Q")
 _READ_BYTES = 1 << 16

@@ -5,18 +5,14 @@ event (PEP 578), at which the code is ended.
 This guards against ordinary plugins. It is no sandbox for hostile ones, which run as the user anyway.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading
+from collections.abc import Generator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import cache
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
+from typing import Any
 
 _HARMLESS = (
     "array.", "builtins.id", "code.", "compile", "cpython.", "exec", "function.", "gc.", "glob.", "import", "marshal.",

@@ -4,25 +4,17 @@ This code runs inside the plugin's process. A *step* is one call into the plugin
 call for error messages: "its setup" gives "the plugin failed in its setup".
 """
 
-from __future__ import annotations
-
 import os
 import signal
+from collections.abc import Generator
 from contextlib import contextmanager, nullcontext, suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, PluginExit
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.isolation.forking import exit_status
-from pyplay.plugins.loading.class_plugins import describe_exception
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.base.diagnostics.model import Diagnostic, Origin
-    from pyplay.plugins.loading.class_plugins import PluginFile
+from pyplay.plugins.loading.class_plugins import PluginFile, describe_exception
 
 
 class PluginError(AuthorError):

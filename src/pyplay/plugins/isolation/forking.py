@@ -7,8 +7,6 @@ While the parent waits, the child can call methods of one object in the parent. 
 *served* object, to `Child.outcome`.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import os
@@ -19,18 +17,16 @@ import stat
 import sys
 import threading
 import weakref
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base import fork_safety
 from pyplay.base.portable import possible_descriptors
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.isolation.channel import Channel
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
 
 ValueOrError = tuple[Any, BaseException | None]
 MAX_PRINTED_BYTES = 1 << 14

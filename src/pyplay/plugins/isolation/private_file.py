@@ -1,7 +1,5 @@
 """A temporary file for a secret that a plugin must open by its path."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 

@@ -15,22 +15,18 @@ import socket
 import sys
 import threading
 import time
+from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
+from typing import Any, NamedTuple, NoReturn
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import inputs
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.isolation.containment import PluginError, PluginLostError, timeout_error
 from pyplay.plugins.isolation.forking import ChildEndedError, Parent, attempt, fork, unwrap_outcome
-from pyplay.plugins.loading.class_plugins import describe_exception
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.plugins.loading.environment import PluginEnvironment
+from pyplay.plugins.loading.class_plugins import PluginFile, describe_exception
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.plugins.loading.environment import PluginEnvironment
 
 EXIT_SECONDS = 2
 """The default time that a plugin's threads and exit handlers get to finish."""

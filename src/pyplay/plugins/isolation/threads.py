@@ -1,22 +1,18 @@
 """Threads that run blocking plugin code, or wait for a plugin's process, outside the worker's event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import ctypes
+import io
 import os
 import sys
 import threading
+from collections.abc import Callable
 from contextlib import suppress
 from queue import SimpleQueue
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.plugins.isolation.forking import MAX_PRINTED_BYTES, attempt
-
-if TYPE_CHECKING:
-    import io
-    from collections.abc import Callable
 
 
 class Interrupted(BaseException):

@@ -6,27 +6,23 @@ Source: the Ansible documentation, "Adding modules and plugins locally" and "Dev
 
 from __future__ import annotations
 
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import traceback
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.libraries import advice_for
-from pyplay.base.diagnostics.model import Origin
+from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
-from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, Collections, split_name
 from pyplay.language.collections.homes import full_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.collections.finder import Collections
-    from pyplay.plugins.loading.environment import PluginEnvironment
+lazy from pyplay.plugins.loading.environment import PluginEnvironment
 
 CLASS_NAMES = MappingProxyType({
     "action": "ActionModule", "become": "BecomeModule", "cache": "CacheModule", "callback": "CallbackModule",
@@ -63,8 +59,6 @@ class PluginFile:
 
     def origin_of(self, error: BaseException) -> Origin:
         """Return the innermost line of this file in the traceback of `error`."""
-        import traceback  # noqa: PLC0415  # only for plugins that fail
-
         if isinstance(error, SyntaxError) and error.filename == self.path:
             return Origin(self.path, error.lineno or 0)
         frames = traceback.walk_tb(error.__traceback__)

@@ -6,25 +6,19 @@ to modules, actions and roles.
 Source: the Ansible documentation, "Using collections in playbooks".
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, TemplateError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import CORE_PREFIXES, short_name
-from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, Collections, split_name
 from pyplay.language.collections.homes import full_name
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.collections.finder import Collections
-
-    Function = Callable[..., Any]
-    LoadFile = Callable[[str, str], Mapping[str, Function]]
+type Function = Callable[..., Any]
+type LoadFile = Callable[[str, str], Mapping[str, Function]]
 
 
 class CollectionPlugins:

@@ -1,9 +1,8 @@
 """The options that a plugin's DOCUMENTATION declares, including its fragments' options."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 import yaml
 
@@ -11,14 +10,10 @@ from pyplay.base.source import inputs
 from pyplay.base.source.decoding import to_utf8
 from pyplay.base.source.prefixes import BUILTIN_PREFIX
 from pyplay.base.source.shapes import is_list, is_map
-from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, split_name
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.language.collections.finder import Collections
-    from pyplay.plugins.loading.importer import Importer
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, Collections, split_name
+lazy from pyplay.base.config.fragments import builtin_fragment
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.plugins.loading.importer import Importer
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
@@ -54,8 +49,6 @@ class PluginDocumentation:
         parts = split_name(name)
         collection = self._collections.find(parts[0]) if parts and self._collections is not None else None
         if parts is None or collection is None:
-            from pyplay.base.config.fragments import builtin_fragment  # noqa: PLC0415  # large, and rarely needed
-
             return builtin_fragment(name, self._settings) or {}
         stem, variable = name_parts[2], ".".join(name_parts[3:])
         path = os.path.join(collection.directory("doc_fragments"), f"{stem}.py")  # noqa: PTH118  # str paths

@@ -1,13 +1,15 @@
 """The environment into which plugin files are loaded. A process creates it when it needs its first plugin."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Callable, Sequence
+from types import ModuleType
+from typing import Any, cast
 
 from yaml.representer import Representer, SafeRepresenter
 
 from pyplay.base.config.settings import Settings
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.text import MarkedText, SourceList, SourceMap
+from pyplay.language.collections.finder import Collections
 from pyplay.language.templating.atoms import AtomList
 from pyplay.language.templating.context import NameView
 from pyplay.language.templating.filters.yaml_dump import Dumper
@@ -15,18 +17,10 @@ from pyplay.language.templating.lazy import LazyList, LazyMap
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.plugins.api.ansible.utils.display import display_class
 from pyplay.plugins.api.config import PluginConfig
-from pyplay.plugins.api.run import PluginRun
+from pyplay.plugins.api.run import PluginFinder, PluginRun
 from pyplay.plugins.loading.documentation import PluginDocumentation
 from pyplay.plugins.loading.importer import Importer
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from types import ModuleType
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.collections.finder import Collections
-    from pyplay.plugins.api.run import PluginFinder
+lazy from pyplay.base.config.options import RunOptions
 
 
 class PluginEnvironment:

@@ -8,30 +8,24 @@ Source: the Python language reference, "The import statement".
 
 # ruff: noqa: PTH118, PTH119  # pathlib would normalize the paths
 
-from __future__ import annotations
-
 import builtins
 import importlib.util
 import os
 import sys
+from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import partial
 from importlib.machinery import SourceFileLoader
 from pathlib import Path
 from types import CodeType, ModuleType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.libraries import ABSENT
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
-from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
+from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, Collections
 from pyplay.plugins import api
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
-
-    from pyplay.language.collections.finder import Collections
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 ROOTS = ("ansible", COLLECTIONS_PACKAGE)
 _SHIPPED_MODULE_UTILS = str(Path(__file__).parents[2] / "remote" / "ansible" / "module_utils")

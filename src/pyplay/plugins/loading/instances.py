@@ -6,22 +6,18 @@ calling task, and the file runs again. It does not run for every task, because w
 log handlers, `sys.path`. State in the modules that the file imports is not noticed.
 """
 
-from __future__ import annotations
-
 import functools
 import gc
 import re
 import sys
+from collections.abc import Callable, Iterable, Mapping
 from enum import Enum
 from pathlib import PurePath
 from types import BuiltinFunctionType, CellType, FunctionType, GetSetDescriptorType, MethodType, ModuleType, NoneType
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.language.templating.marks import TASK_STATE, is_builtin_function
 from pyplay.plugins.api.variables import for_plugin
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
 
 _CONSTANTS = (NoneType, str, bytes, int, float, range, Enum, PurePath, re.Pattern, GetSetDescriptorType, ModuleType)
 _HOLDERS = (

@@ -3,19 +3,12 @@
 Plugin files themselves do not need this, because they have their own `__import__` (see `importer`).
 """
 
-from __future__ import annotations
-
 import sys
 from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec
-from typing import TYPE_CHECKING
+from types import ModuleType
 
-from pyplay.plugins.loading.importer import ROOTS
-
-if TYPE_CHECKING:
-    from types import ModuleType
-
-    from pyplay.plugins.loading.importer import Importer
+from pyplay.plugins.loading.importer import ROOTS, Importer
 
 
 class _ShimFinder(MetaPathFinder, Loader):

@@ -2,23 +2,19 @@
 
 # pyright: reportUnknownMemberType=false, reportUnknownVariableType=false, reportAttributeAccessIssue=false
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
+
+lazy import asyncssh
 
 from pyplay.plugins.api.ansible.errors import AnsibleConnectionFailure, AnsibleError
 from pyplay.plugins.isolation.confinement import Stopped
 from pyplay.plugins.network.commands import assumed_output, command_request
 from pyplay.plugins.network.gate import DryRun, Effect, Gate, Request
-from pyplay.plugins.network.link import SessionLost
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.plugins.network.link import Link
+from pyplay.plugins.network.link import Link, SessionLost
 
 _WINDOW, _OVERLAP = 1024, 256
 """The bytes that one search covers. The collections' patterns take quadratic time, and no thread runs meanwhile."""
@@ -121,8 +117,6 @@ class Shell:
         self._copy(str(destination), str(source), proto, is_upload=False)
 
     def _copy(self, local: str, remote: str, protocol: str, *, is_upload: bool) -> None:
-        import asyncssh  # noqa: PLC0415  # the system's ssh may carry the session
-
         async def copy(connection: Any) -> None:
             if not hasattr(connection, "log_in_again"):
                 raise AnsibleError("files can be copied only by the built-in SSH client, and this device needs `ssh`")

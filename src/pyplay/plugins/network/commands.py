@@ -1,14 +1,9 @@
 """What a line of a device's command line does. eAPI, NX-API and Junos' RPCs carry such lines too."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from pyplay.plugins.network.gate import Effect, Request
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _READ = re.compile(
     r"""

@@ -1,19 +1,18 @@
 """The calls of one task to its device."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import json
+from collections.abc import Callable, Iterable
 from functools import partial
 from html import escape
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote_plus
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result, is_map
 from pyplay.plugins.api.ansible.module_utils.connection import SocketPath
 from pyplay.plugins.isolation.threads import ThreadError
 from pyplay.plugins.network.gate import DryRun, Review
@@ -26,20 +25,14 @@ from pyplay.tasks.actions.base import NO_JOB_KEY, ActionRefused
 from pyplay.tasks.contract.comparison import commands_in
 from pyplay.tasks.keywords import flag
 from pyplay.transport.shipping.call_status import CallState, CallStatus
+from pyplay.transport.shipping.result import CallResult
 from pyplay.transport.shipping.sanitizer import add_deprecators
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
-    from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.plugins.network.devices import Devices
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.transport.shipping.result import CallResult
-    from pyplay.transport.shipping.search import ModuleFile
-
+lazy from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
+lazy from pyplay.plugins.loading.class_plugins import PluginFile
+lazy from pyplay.plugins.network.devices import Devices
+lazy from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.transport.shipping.search import ModuleFile
 
 _STOPPED = "the module was stopped before a request that it may not send"
 

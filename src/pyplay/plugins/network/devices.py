@@ -5,33 +5,29 @@ from __future__ import annotations
 import asyncio
 import io
 import shlex
+from collections.abc import AsyncGenerator, Awaitable, Callable, Collection, Hashable
 from contextlib import asynccontextmanager
 from dataclasses import field
 from functools import cache, partial
 from importlib.util import find_spec
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.libraries import library_command
 from pyplay.base.source.booleans import read_boolean
 from pyplay.language.collections.homes import home_hint
+from pyplay.plugins.loading.class_plugins import ClassPlugins, LoadedPlugin, PluginFile
 from pyplay.plugins.network.link import Link
 from pyplay.plugins.network.loading import DevicePlugins
 from pyplay.plugins.network.modules import is_for_devices
 from pyplay.plugins.network.session import Session
 from pyplay.tasks.actions.base import ActionRefused
 from pyplay.transport.connection.kinds import DEVICE_KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator, Awaitable, Callable, Collection, Hashable
-
-    from pyplay.plugins.isolation.threads import PluginThreads
-    from pyplay.plugins.loading.class_plugins import ClassPlugins, LoadedPlugin, PluginFile
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.transport.shipping.search import ModuleFile, ModuleSearch
-
+lazy from pyplay.plugins.isolation.threads import PluginThreads
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.transport.shipping.search import ModuleFile, ModuleSearch
 
 _PASSWORD_FIRST = "-oPreferredAuthentications=password,keyboard-interactive,publickey"  # noqa: S105
 _SSH_KEYWORDS = {

@@ -7,14 +7,12 @@ for the current call: none in a regular run, a `DryRun` in a plan, and a `Review
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable, Generator, Iterable, Sequence
 from contextlib import ExitStack, contextmanager
 from enum import Enum, auto
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.plugins.isolation.confinement import Stopped
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Sequence
 
 _MAX_EQUAL_READS = 5
 

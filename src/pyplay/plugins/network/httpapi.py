@@ -2,18 +2,17 @@
 
 # pyright: reportUnknownMemberType=false, reportUnknownVariableType=false, reportAttributeAccessIssue=false
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack, closing, suppress
 from functools import partial
 from http import HTTPStatus
 from http.client import HTTPMessage
 from io import BytesIO
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.error import HTTPError, URLError
 from urllib.response import addinfourl
 
@@ -21,14 +20,8 @@ from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_map
 from pyplay.plugins.isolation.private_file import PrivateFile
 from pyplay.plugins.network.commands import assumed_output, command_request
-from pyplay.plugins.network.gate import Effect, Request
-from pyplay.plugins.network.link import UNANSWERED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.plugins.network.gate import Gate
-    from pyplay.plugins.network.link import Link
+from pyplay.plugins.network.gate import Effect, Gate, Request
+from pyplay.plugins.network.link import UNANSWERED, Link
 
 _FILE_OPTIONS = ("ca_path", "client_cert", "client_key")
 _METHODS = {"GET": Effect.READ, "HEAD": Effect.READ, "OPTIONS": Effect.READ, "PUT": Effect.REPLACE}

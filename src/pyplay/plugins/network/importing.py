@@ -7,25 +7,19 @@ in global variables. So each file is compiled once, and executed anew for each u
 # pyright: reportPrivateUsage=false
 # ruff: noqa: SLF001  # the copies are made from the importer's internals
 
-from __future__ import annotations
-
 import os
 import re
 from collections import ChainMap
+from collections.abc import Callable, Mapping
 from contextlib import ExitStack
 from functools import cache, lru_cache
-from types import ModuleType
-from typing import TYPE_CHECKING, Any
+from types import CodeType, ModuleType
+from typing import Any
 
+from pyplay.base.source.shapes import Result
 from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
 from pyplay.plugins.isolation.confinement import confined
 from pyplay.plugins.loading.importer import Importer, compile_file
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from types import CodeType
-
-    from pyplay.base.source.shapes import Result
 
 BASIC = "ansible.module_utils.basic"
 _READS_ENVIRONMENT = "ansible.module_utils.common.parameters"  # for `env_fallback`

@@ -1,22 +1,16 @@
 """The way to one device, for plugins that block: limits on time and size, and a channel of pyplay's SSH client."""
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Callable, Coroutine, Sequence
 from contextlib import suppress
 from itertools import count
 from queue import Empty, SimpleQueue
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine, Sequence
-
-    from pyplay.tasks.hosts.connections import Connections
-    from pyplay.transport.connection.base import Connection, ConnectionOptions, Process
-
+lazy from pyplay.tasks.hosts.connections import Connections
+lazy from pyplay.transport.connection.base import Connection, ConnectionOptions, Process
 
 MAX_ANSWER = 32 << 20
 """The bytes that a device may send in answer to one request."""

@@ -1,21 +1,14 @@
 """Find and create the plugins of a session: its connection, and the terminal, cliconf, netconf or httpapi plugin."""
 
-from __future__ import annotations
-
 from functools import partial
-from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from types import ModuleType, SimpleNamespace
+from typing import Any
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.language.collections.finder import split_name
-from pyplay.plugins.loading.class_plugins import CLASS_NAMES, LoadedPlugin, report_load_errors
+from pyplay.plugins.loading.class_plugins import CLASS_NAMES, ClassPlugins, LoadedPlugin, PluginFile, report_load_errors
 from pyplay.plugins.network.importing import CodeCache, PrivateImporter
-
-if TYPE_CHECKING:
-    from types import ModuleType
-
-    from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile
 
 _SSH_LIBRARIES = {"paramiko": None, "pylibsshext": None, "scp": None}  # slow to import, and not used
 

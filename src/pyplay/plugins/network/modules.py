@@ -1,28 +1,22 @@
 """Run a device's module in a thread of the worker."""
 
-from __future__ import annotations
-
 import ast
+import io
 import json
 import re
 import traceback
+from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import ModuleOptions
+from pyplay.language.collections.finder import Collections
 from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
 from pyplay.plugins.isolation.confinement import confined
-from pyplay.plugins.network.importing import BASIC
+from pyplay.plugins.network.importing import BASIC, PrivateImporter
 from pyplay.transport.shipping.result import CallResult
-
-if TYPE_CHECKING:
-    import io
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.collections.finder import Collections
-    from pyplay.plugins.network.importing import PrivateImporter
-    from pyplay.transport.shipping.search import ModuleFile
+lazy from pyplay.transport.shipping.search import ModuleFile
 
 _USES_CONNECTION = re.compile(rb"module_utils\.(connection|network)\b")
 

@@ -3,11 +3,10 @@
 # pyright: basic
 
 # pyright: basic
-from __future__ import annotations
 
 import re
 from copy import deepcopy
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from lxml import etree  # pyright: ignore[reportAttributeAccessIssue]
 from ncclient import manager
@@ -18,9 +17,7 @@ from ncclient.xml_ import BASE_NS_1_0, parse_root, to_ele
 from pyplay.plugins.network.commands import command_request
 from pyplay.plugins.network.gate import Effect, Gate, Request
 from pyplay.transport.connection.base import SUBSYSTEM
-
-if TYPE_CHECKING:
-    from pyplay.plugins.network.link import Link
+lazy from pyplay.plugins.network.link import Link
 
 _PAUSE_AFTER_HELLO = 0.1  # seconds; netconfd overlooks a request that it reads together with the hello
 _NETCONFD = ("http://netconfcentral.org/", "http://yuma123.org/")  # the namespaces of its own modules

@@ -5,14 +5,13 @@ runs as it really would, in a *dry run*, in which the gate holds back everything
 its result is the real one. Otherwise the held requests are the prediction.
 """
 
-from __future__ import annotations
-
 import zlib
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result, is_list, is_map
 from pyplay.plugins.network.gate import DryRun, Effect
 from pyplay.tasks.contract.comparison import (
     COMMANDS,
@@ -24,11 +23,6 @@ from pyplay.tasks.contract.comparison import (
     UNWRITTEN_BACKUP,
     commands_in,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
 
 OUTSIDE_SESSION = "the module also acts outside its session"
 _NEEDS_ANSWER = "what follows depends on the device's answer"

@@ -5,29 +5,25 @@ from __future__ import annotations
 import copy
 import json
 import pickle
+from collections.abc import Generator, Hashable, Mapping
 from contextlib import contextmanager, suppress
 from functools import partial
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 from urllib.error import HTTPError
 
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import JsonObject, is_map
 from pyplay.plugins.api.ansible.module_utils.connection import ConnectionError as PluginConnectionError
 from pyplay.plugins.api.resolved_options import ResolvedOptions
 from pyplay.plugins.isolation.confinement import Stopped, confined
 from pyplay.plugins.network.cli import CliConnection, Shell
 from pyplay.plugins.network.gate import DryRun, Gate, Review
 from pyplay.plugins.network.httpapi import HttpConnection, open_within
-from pyplay.plugins.network.link import SessionLost
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Hashable, Mapping
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.plugins.network.link import Link
-    from pyplay.plugins.network.loading import DevicePlugins
+from pyplay.plugins.network.link import Link, SessionLost
+lazy from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
+lazy from pyplay.plugins.loading.class_plugins import PluginFile
+lazy from pyplay.plugins.network import netconf
+lazy from pyplay.plugins.network.loading import DevicePlugins
 
 _NO_SUCH_METHOD, _INTERNAL_ERROR = -32601, -32603  # JSON-RPC 2.0, whose codes modules test
 _CLOSE_SECONDS = 5
@@ -171,8 +167,6 @@ class Session:
             bases = (CliConnection, *bases)
             members |= {"link": link, "gate": self.gate, "ssh_type_conn": Shell(link, self.gate)}
         elif kind == "netconf":
-            from pyplay.plugins.network import netconf  # noqa: PLC0415  # needs ncclient
-
             module.manager = SimpleNamespace(connect=partial(netconf.connect, link, self.gate))
         else:
             bases = (HttpConnection, *bases)

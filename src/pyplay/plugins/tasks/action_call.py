@@ -1,10 +1,9 @@
 """The plugin's side of a call: build the objects that it expects, run it, and convert its result or exception."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2 import TemplateError
 
@@ -12,10 +11,12 @@ from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable, Playboo
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import may_be_evaluated
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.base.source.yaml import load_text
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.lookup_call import lookup_call
 from pyplay.language.templating.scope import Stage
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.values import UnstorableError
 from pyplay.plugins.adapters import ara
 from pyplay.plugins.api.ansible.errors import (
@@ -31,23 +32,17 @@ from pyplay.plugins.api.ansible.plugins.vars import VarsLoader
 from pyplay.plugins.api.managers import VariableManager
 from pyplay.plugins.api.templar import PluginTemplar
 from pyplay.plugins.api.variables import TaskVars, decrypted_copy
-from pyplay.plugins.loading.class_plugins import LoadedPlugin, describe_exception
+from pyplay.plugins.loading.class_plugins import LoadedPlugin, PluginFile, describe_exception
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.plugins.tasks.action_views import ConnectionView, TaskView
 from pyplay.scheduler.render import flattened
 from pyplay.tasks.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
 from pyplay.tasks.actions.files import VAULT_HEADER
 from pyplay.transport.shipping.sanitizer import sanitize
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.templating.templar import Templar
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.plugins.tasks.action_host import TaskHost
-    from pyplay.plugins.tasks.action_inputs import ActionInputs
-    from pyplay.plugins.tasks.warm.replica import Replica
+lazy from pyplay.plugins.network.probing import write_no_backup
+lazy from pyplay.plugins.tasks.action_host import TaskHost
+lazy from pyplay.plugins.tasks.action_inputs import ActionInputs
+lazy from pyplay.plugins.tasks.warm.replica import Replica
 
 _ALLOWED_INTERNAL_KEYS = (
     NO_LOG_KEY,
@@ -100,8 +95,6 @@ class PluginCall:
             shared_loader_obj=None,
         )
         if action.device_options is not None and self._run.options.planning:
-            from pyplay.plugins.network.probing import write_no_backup  # noqa: PLC0415  # only for devices
-
             write_no_backup(plugin, as_data(action.args))
         if not plugin._supports_check_mode:  # noqa: SLF001
             host.stop_plan("it does not support check mode")

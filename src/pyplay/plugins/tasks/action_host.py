@@ -4,21 +4,21 @@ The plugin runs synchronously in a thread. Each method here hands its work to th
 result. During planning, a request whose effect cannot be predicted ends the plugin (see `stop_plan`).
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import io
 import json
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import closing, nullcontext, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable, PyplayError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import Variables, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
@@ -27,7 +27,7 @@ from pyplay.plugins.api.variables import touched_variables, with_plugin_variable
 from pyplay.plugins.isolation.threads import Interrupted
 from pyplay.plugins.tasks.action_inputs import CHANGED_VARIABLES
 from pyplay.plugins.tasks.action_values import as_data, texts_in, unknown_of
-from pyplay.plugins.tasks.host_files import private_file
+from pyplay.plugins.tasks.host_files import HostFiles, private_file
 from pyplay.tasks.actions.base import REQUEST_KEY, ActionCall, ActionFailed
 from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content, read_content
@@ -37,17 +37,10 @@ from pyplay.tasks.background import Background
 from pyplay.tasks.contract import outcome
 from pyplay.transport.shipping.archive import make_zip
 from pyplay.transport.shipping.parts import empty_package
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import Variables
-    from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.plugins.network.device import Device
-    from pyplay.plugins.tasks.host_files import HostFiles
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.plugins.loading.environment import PluginEnvironment
+lazy from pyplay.plugins.network.device import Device
+lazy from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.transport.shipping.build import BuiltModule
 
 _DISCOVERED = "discovered_interpreter_python"
 _CLEANUP_SECONDS = 10

@@ -6,20 +6,18 @@ import os
 import pwd
 from contextlib import suppress
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.plugins.api.ansible.playbook.play_context import PlayContext
 from pyplay.plugins.tasks.action_values import as_data
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.plugins.network.device import Device
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.background import Background
-    from pyplay.tasks.context import RemoteRequest
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.plugins.network.device import Device
+lazy from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.tasks.background import Background
+lazy from pyplay.tasks.context import RemoteRequest
+lazy from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
 CHANGED_VARIABLES = "changed task_vars"
 """The key in `TASK_STATE` of the variables that the plugin has changed in the earlier items of a loop."""

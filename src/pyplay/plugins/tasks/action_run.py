@@ -1,13 +1,11 @@
 """The worker's side of a call of an action plugin: choose where it runs, serve its requests, complete its result."""
 
-from __future__ import annotations
-
 import io
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import Result, is_map
 from pyplay.plugins.isolation.forking import MAX_PRINTED_BYTES, ChildEndedError
 from pyplay.plugins.isolation.threads import PluginThreads, ThreadError
 from pyplay.plugins.tasks.action_call import PluginCall
@@ -15,18 +13,15 @@ from pyplay.plugins.tasks.action_host import TaskHost
 from pyplay.plugins.tasks.action_inputs import action_inputs
 from pyplay.plugins.tasks.host_files import HostFiles
 from pyplay.plugins.tasks.warm.client import work_of
+from pyplay.plugins.tasks.warm.replica import Replica
 from pyplay.tasks.actions.base import NO_JOB_KEY, NO_LOG_KEY, ActionCall, ActionRefused
 from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.transport.shipping.fact_rules import named_facts
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.plugins.network.device import Device
-    from pyplay.plugins.tasks.plugin_code import PluginCode
-    from pyplay.plugins.tasks.warm.pool import Pools
-    from pyplay.plugins.tasks.warm.replica import Replica
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.plugins.network.device import Device
+lazy from pyplay.plugins.tasks.plugin_code import PluginCode
+lazy from pyplay.plugins.tasks.warm.pool import Pools
+lazy from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.remote import TaskRemote
 
 Route = tuple[ConnectionOptions, BecomeOptions | None]
 

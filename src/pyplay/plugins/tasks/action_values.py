@@ -1,16 +1,12 @@
 """Convert the values that a plugin returns, or passes on, to plain data."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import Computed, Trusted
 from pyplay.language.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
 from pyplay.language.templating.values import finish
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def as_data(value: Any) -> Any:

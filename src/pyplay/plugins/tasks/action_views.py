@@ -1,10 +1,9 @@
 """The objects that an action plugin gets as `self._task`, `self._play_context` and `self._connection`."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.keywords import TASK_FIELDS, Takes
@@ -13,21 +12,17 @@ from pyplay.plugins.api.ansible.playbook.play import Play
 from pyplay.plugins.api.ansible.playbook.play_context import NotesChanges
 from pyplay.plugins.api.ansible.playbook.role import Role
 from pyplay.plugins.api.ansible.playbook.task import Task
+from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 from pyplay.plugins.api.ansible.plugins.become import BecomeBase
 from pyplay.plugins.api.ansible.plugins.connection import ConnectionBase
 from pyplay.plugins.api.text import to_bytes
 from pyplay.plugins.tasks.action_values import as_data
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.keywords import environment_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.language.templating.templar import Templar
-    from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
-    from pyplay.plugins.api.managers import VariableManager
-    from pyplay.plugins.tasks.action_host import TaskHost
-    from pyplay.plugins.tasks.action_inputs import ActionInputs
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.plugins.api.managers import VariableManager
+lazy from pyplay.plugins.tasks.action_host import TaskHost
+lazy from pyplay.plugins.tasks.action_inputs import ActionInputs
 
 _CONDITIONS = [row.name for row in TASK_FIELDS if row.takes is Takes.CONDITIONS]
 _UNRENDERED = frozenset({*_CONDITIONS, "vars", "loop", "module_defaults"})

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import re
 import shlex
+from collections.abc import Generator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, OptionsError
@@ -22,11 +23,7 @@ from pyplay.plugins.tasks.options import read_options
 from pyplay.tasks.hosts.option_sources import OptionSources, first, text
 from pyplay.transport.connection.base import DEFAULT_SHELL, BecomeOptions, missing_password, wrong_password
 from pyplay.transport.connection.become.sudo import for_login_shell
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping, Sequence
-
-    from pyplay.plugins.tasks.plugin_code import PluginCode
+lazy from pyplay.plugins.tasks.plugin_code import PluginCode
 
 # run0 and machinectl run the command in a new terminal. Make that terminal raw, so that data passes through unchanged.
 _RAW_TERMINAL = "test -t 0 && stty raw -echo -iexten; "

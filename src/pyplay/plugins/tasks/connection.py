@@ -14,10 +14,11 @@ import posixpath
 import secrets
 import shlex
 import signal
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import field
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, PyplayError, RunnerError
@@ -31,11 +32,7 @@ from pyplay.tasks.hosts.option_sources import OptionSources, first
 from pyplay.transport.connection.base import DEFAULT_SHELL, BecomeOptions, Completed, ConnectionOptions
 from pyplay.transport.connection.become.start import BecomeMethod, method_for
 from pyplay.transport.connection.local import LocalProcess
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.plugins.tasks.plugin_code import PluginCode
+lazy from pyplay.plugins.tasks.plugin_code import PluginCode
 
 _CLOSE_SECONDS = 10
 _STATUS_BYTES = 16

@@ -9,25 +9,22 @@ import shlex
 import subprocess
 import sys
 import threading
+from collections.abc import Generator, Mapping
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.plugins.api.ansible.errors import AnsibleConnectionFailure
 from pyplay.plugins.api.ansible.plugins.become import BecomeBase
 from pyplay.plugins.api.text import to_bytes
+from pyplay.plugins.isolation.forking import Parent
 from pyplay.plugins.isolation.process import WithDescriptors
 from pyplay.plugins.loading.class_plugins import describe_exception
 from pyplay.plugins.tasks.action_inputs import play_context
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.transport.connection.base import DEFAULT_SHELL, Completed, ConnectionOptions
 from pyplay.transport.shipping.session import MAX_OUTPUT
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping
-
-    from pyplay.plugins.isolation.forking import Parent
-    from pyplay.plugins.tasks.plugin_code import PluginCode
+lazy from pyplay.plugins.tasks.plugin_code import PluginCode
 
 MAX_GROWTH = 4 * MAX_OUTPUT
 """The bytes by which a plugin's process may grow. A plugin holds a command's output in memory, in several copies."""

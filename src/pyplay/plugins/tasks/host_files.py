@@ -3,12 +3,11 @@
 These module calls are not recorded in plans or in the ledger.
 """
 
-from __future__ import annotations
-
 import posixpath
 import secrets
 import shlex
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
@@ -16,12 +15,8 @@ from pyplay.base.source.prefixes import BUILTIN_PREFIX
 from pyplay.plugins.isolation.private_file import PrivateFile
 from pyplay.tasks.actions.base import ActionFailed, Remote
 from pyplay.transport.connection.shells import for_each_place
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.tasks.actions.files import Content
-    from pyplay.tasks.context import RemoteRequest, TaskContext
+lazy from pyplay.tasks.actions.files import Content
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext
 
 _MAKE_DIRECTORY = '; do test -d "$t" && cd "$t" && mkdir -m 700 "$0" && pwd && exit; done; exit 1'
 

@@ -4,11 +4,10 @@ Plugins run on the controller and often put their options into shell commands, s
 Facts are therefore ignored here. A value that comes from a task result is refused unless it is harmless.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.source.reads import SetBy, data_as_option_error, is_data, who_may_set_plugin_option
@@ -19,13 +18,9 @@ from pyplay.language.templating.scope import MISSING, OverlayScope, Stage, unwra
 from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.tasks.action_values import as_data
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.plugins.loading.class_plugins import LoadedPlugin
-    from pyplay.plugins.tasks.plugin_code import PluginCode
-    from pyplay.tasks.hosts.option_sources import OptionSources
+lazy from pyplay.plugins.loading.class_plugins import LoadedPlugin
+lazy from pyplay.plugins.tasks.plugin_code import PluginCode
+lazy from pyplay.tasks.hosts.option_sources import OptionSources
 
 _SHELL_SYNTAX = re.compile(r"""^-|[\s;&|$`<>()'"\\]""")
 _PLAIN_WORD = re.compile(r"[\w:][\w.:@%+-]*")

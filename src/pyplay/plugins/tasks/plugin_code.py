@@ -3,17 +3,16 @@
 Some methods run in a *trial process*: a short-lived fork in which the plugin's code cannot harm the worker.
 """
 
-from __future__ import annotations
-
 import ast
 import os
 import signal
 import sys
 import threading
+from collections.abc import Mapping
 from functools import cache, cached_property
 from importlib.util import find_spec
-from types import ModuleType
-from typing import TYPE_CHECKING, Any
+from types import CodeType, ModuleType
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.language.collections.finder import COLLECTIONS_PACKAGE
@@ -25,13 +24,8 @@ from pyplay.plugins.loading.class_plugins import (
     PluginFile,
     report_load_errors,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from types import CodeType
-
-    from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.plugins.loading.importer import Importer
+lazy from pyplay.plugins.loading.environment import PluginEnvironment
+lazy from pyplay.plugins.loading.importer import Importer
 
 
 class PluginCode:

@@ -5,18 +5,17 @@ Action plugins run in the processes of `warm`. The imports of a become or connec
 each host then finds the libraries already loaded.
 """
 
-from __future__ import annotations
-
 import os
 import threading
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.blocking import refuse_ahead, require_thread
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.source import inputs
-from pyplay.language.collections.finder import split_name
+from pyplay.language.collections.finder import ResolvedPlugin, split_name
 from pyplay.language.collections.homes import install_hint
 from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.plugins.api.ansible.utils.display import redirect
@@ -30,23 +29,18 @@ from pyplay.plugins.tasks.connection import connection_keywords, with_connection
 from pyplay.plugins.tasks.options import read_options
 from pyplay.plugins.tasks.plugin_code import PluginCode
 from pyplay.plugins.tasks.warm.pool import Pools
+from pyplay.plugins.tasks.warm.replica import Replica
+from pyplay.tasks.actions.base import ActionCall
+from pyplay.tasks.hosts.option_sources import OptionSources
+from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.transport.connection.kinds import DEVICE_KINDS
 from pyplay.transport.shipping.search import is_portable_device_action
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from pyplay.language.collections.finder import ResolvedPlugin
-    from pyplay.plugins.network.device import Device
-    from pyplay.plugins.network.devices import Devices
-    from pyplay.plugins.tasks.warm.replica import Replica
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.tasks.hosts.connection_options import OptionReader
-    from pyplay.tasks.hosts.option_sources import OptionSources
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.plugins.network.device import Device
+lazy from pyplay.plugins.network.devices import Devices
+lazy from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.tasks.hosts.connection_options import OptionReader
+lazy from pyplay.tasks.remote import TaskRemote
 
 Loaded = tuple[PluginCode, PluginThreads]
 
@@ -85,9 +79,6 @@ class PluginRuntime:
 
     def device(self, reader: OptionReader, remote: TaskRemote, context: TaskContext, access: HostAccess) -> Device:
         """Return the network device that the task of `reader` runs on. Raises AuthorError."""
-        from pyplay.plugins.network.device import Device  # noqa: PLC0415  # only for devices
-        from pyplay.plugins.network.devices import Devices  # noqa: PLC0415  # only for devices
-
         with self._devices_lock:
             devices = self._devices = self._devices or Devices(self._classes, self._threads, context.names, access)
         read = partial(read_options, sources=reader.sources, keywords=connection_keywords(reader.sources))

@@ -1,8 +1,7 @@
 """Render the rows of the live view. This is the only module that imports rich."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, TextIO
+from collections.abc import Sequence
+from typing import TextIO
 
 from rich.cells import cell_len, set_cell_size
 from rich.console import Console
@@ -10,11 +9,7 @@ from rich.progress_bar import ProgressBar
 from rich.text import Text
 
 from pyplay.report.shown import printable
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.report.live.rows import Row
+lazy from pyplay.report.live.rows import Row
 
 _BAR_WIDTH = 16
 _MIN_NAME_WIDTH = 8

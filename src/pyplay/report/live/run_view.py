@@ -5,31 +5,27 @@ from __future__ import annotations
 import heapq
 import time
 from collections import Counter
+from collections.abc import Callable
 from dataclasses import field
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.report.live.rows import Row, format_duration, format_transfer
 from pyplay.report.shown import join_names
-from pyplay.tasks.contract.events import Reporter
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.report.live.screen import Screen
-    from pyplay.tasks.contract.events import (
-        HostActivity,
-        HostEnd,
-        HostStart,
-        ItemEnd,
-        JobPoll,
-        PlayStart,
-        RunEnd,
-        Running,
-        RunStart,
-        TaskStart,
-    )
-    from pyplay.tasks.contract.messages import Activity
+from pyplay.tasks.contract.events import (
+    HostActivity,
+    HostEnd,
+    HostStart,
+    ItemEnd,
+    JobPoll,
+    PlayStart,
+    Reporter,
+    RunEnd,
+    Running,
+    RunStart,
+    TaskStart,
+)
+lazy from pyplay.report.live.screen import Screen
+lazy from pyplay.tasks.contract.messages import Activity
 
 REDRAW_SECONDS = 0.2
 """Seconds between redraws while no event arrives."""

@@ -7,8 +7,6 @@ so erasing everything below it is always right.
 No thread redraws the view, because the process may fork at any time.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import signal
@@ -16,17 +14,14 @@ import sys
 import termios
 import threading
 import time
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, TextIO
+from typing import TextIO
 
 from pyplay.tasks.contract.terminal import ControllerTerminal
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.report.live.drawing import Painter
-    from pyplay.report.live.rows import Row
+lazy from pyplay.report.live.drawing import Painter
+lazy from pyplay.report.live.rows import Row
 
 FRAME_SECONDS = 0.1
 """The view is rendered at most once in this time. In between, the last frame is used again."""
@@ -85,8 +80,6 @@ class Screen:
 
     @cached_property
     def _painter(self) -> Painter:
-        from pyplay.report.live.drawing import Painter  # noqa: PLC0415  # rich is slow to import
-
         return Painter(self._stream, coloured=self._coloured)
 
     def _render(self, rows: Sequence[Row], columns: int, height: int) -> str:

@@ -1,15 +1,8 @@
 """The reporter for `--live`, which prints the lines of running commands."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.report.shown import printable
-from pyplay.tasks.contract.events import Reporter
-
-if TYPE_CHECKING:
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import CommandOutput, TaskStart
+from pyplay.tasks.contract.events import CommandOutput, Reporter, TaskStart
+lazy from pyplay.report.output import Output
 
 
 class CommandLinesReporter(Reporter):

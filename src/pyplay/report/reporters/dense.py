@@ -1,15 +1,9 @@
 """The reporter `dense`: one line per play and task, in which the hosts' colours show the outcome."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.report.failures import FailureFormatter
 from pyplay.report.reporters.quiet import QuietReporter
-
-if TYPE_CHECKING:
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import HostEnd, Include, PlayStart, RunEnd, TaskStart
+from pyplay.tasks.contract.events import HostEnd, Include, PlayStart, RunEnd, TaskStart
+lazy from pyplay.report.output import Output
 
 
 class DenseReporter(QuietReporter):

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import JsonObject
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import (
     LoopLabels,
@@ -17,13 +18,8 @@ from pyplay.report.records import (
     utc_text,
 )
 from pyplay.report.reporters.quiet import QuietReporter
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
+from pyplay.tasks.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
+lazy from pyplay.report.output import Output
 
 
 @dataclass(slots=True)

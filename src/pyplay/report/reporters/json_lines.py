@@ -1,9 +1,9 @@
 """The reporter `jsonl`: each event as one line of JSON, when it happens."""
 
-from __future__ import annotations
+from collections.abc import Mapping
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
+from pyplay.base.source.shapes import JsonObject
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import (
     LoopLabels,
@@ -15,13 +15,8 @@ from pyplay.report.records import (
     utc_text,
 )
 from pyplay.report.reporters.quiet import QuietReporter
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
+from pyplay.tasks.contract.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
+lazy from pyplay.report.output import Output
 
 
 class JsonLinesReporter(QuietReporter):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import time
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 from xml.sax.saxutils import escape, quoteattr
 
 from pyplay.base.dataclass import dataclass, replace
@@ -16,14 +16,9 @@ from pyplay.report.failures import failure_reason
 from pyplay.report.lines import arguments_text
 from pyplay.report.places import line_of
 from pyplay.report.shown import CENSORED, censor, clean, printable
-from pyplay.tasks.contract.events import HostEnd, Include, Reporter, RunEnd, RunStart, TaskStart
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import PlayStart
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.events import HostEnd, Include, PlayStart, Reporter, RunEnd, RunStart, TaskStart
+lazy from pyplay.report.output import Output
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -1,21 +1,15 @@
 """The reporter `minimal`, which ad-hoc commands use: one entry per host and task."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from pyplay.base.source.shapes import ResultView
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.failures import FailureFormatter
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censor
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import HostEnd, TaskStart
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.events import HostEnd, TaskStart
+lazy from pyplay.report.output import Output
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class MinimalReporter(QuietReporter):

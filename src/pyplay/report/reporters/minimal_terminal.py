@@ -1,16 +1,12 @@
 """The reporter of ad-hoc commands on a terminal. It differs from `minimal` only in that equal failures are folded."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from pyplay.report.display_options import OutputOptions
 from pyplay.report.reporters.minimal import MinimalReporter, host_state
-
-if TYPE_CHECKING:
-    from pyplay.report.display_options import OutputOptions
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import RunEnd, TaskStart
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.events import RunEnd, TaskStart
+lazy from pyplay.report.failure_text import failure_text
+lazy from pyplay.report.output import Output
+lazy from pyplay.report.reporters.terminal import UNFOLDED_VERBOSITY, host_list, likeness_text
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class MinimalTerminalReporter(MinimalReporter):
@@ -37,9 +33,6 @@ class MinimalTerminalReporter(MinimalReporter):
 
     def _folds(self, result: TaskResult, action: str) -> bool:
         """Fold the failed `result` into an equal one that was printed, and return whether there is one."""
-        from pyplay.report.failure_text import failure_text  # noqa: PLC0415  # most runs have no failure
-        from pyplay.report.reporters.terminal import UNFOLDED_VERBOSITY  # noqa: PLC0415
-
         verbosity, unreachable = self.output.verbosity, result.unreachable
         text = failure_text(result.result, action, result.host, private=False, verbosity=verbosity)
         keys = [(unreachable, likeness) for likeness in text.likeness(result.host, unreachable=unreachable)]
@@ -55,8 +48,6 @@ class MinimalTerminalReporter(MinimalReporter):
     def _name_folded_hosts(self) -> None:
         output = self.output
         for first, hosts in self._folded.values():
-            from pyplay.report.reporters.terminal import host_list, likeness_text  # noqa: PLC0415  # rarely needed
-
             state, colour = host_state(first)
             line = f"{host_list(hosts, output.verbosity)} | {state} {likeness_text(first.host, hosts)}"
             output.line(output.safe(line), colour)

@@ -1,16 +1,10 @@
 """The reporter `oneline`: one line per host and task."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.report.dump import dump
 from pyplay.report.failures import without_contradiction
 from pyplay.report.reporters.minimal import MinimalReporter, is_command
 from pyplay.report.shown import censor, clean
-
-if TYPE_CHECKING:
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class OneLineReporter(MinimalReporter):

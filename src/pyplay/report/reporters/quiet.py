@@ -1,15 +1,8 @@
 """The reporter `null`, which prints only warnings."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.report.warner import Warner
-from pyplay.tasks.contract.events import HostEnd, Reporter, Warned
-
-if TYPE_CHECKING:
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import TaskStart
+from pyplay.tasks.contract.events import HostEnd, Reporter, TaskStart, Warned
+lazy from pyplay.report.output import Output
 
 
 class QuietReporter(Reporter):

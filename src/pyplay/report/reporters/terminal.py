@@ -8,29 +8,23 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.shortening import shorten
+from pyplay.base.source.shapes import ResultView
+from pyplay.report.display_options import OutputOptions
 from pyplay.report.lines import host_and_delegate, item_label
 from pyplay.report.live.rows import format_duration
-from pyplay.report.output import format_banner
+from pyplay.report.output import Output, format_banner
 from pyplay.report.places import line_of
 from pyplay.report.recap import fitted_recap_lines
 from pyplay.report.reporters.text import TextReporter
 from pyplay.report.shown import join_names, one_line
-from pyplay.tasks.contract.events import HostStats
-from pyplay.tasks.contract.messages import ItemResult
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.report.display_options import OutputOptions
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import Event, PlayStart, RunEnd, RunStart, TaskStart
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.events import Event, HostStats, PlayStart, RunEnd, RunStart, TaskStart
+from pyplay.tasks.contract.messages import ItemResult, TaskResult
+lazy from pyplay.report.failure_text import failure_text
 
 MAX_NAMED_HOSTS = 6
 MAX_SUMMARY_ENTRIES = 20
@@ -107,8 +101,6 @@ class TerminalReporter(TextReporter):
     def _write_failed(
         self, ended: ItemResult | TaskResult, shown: ResultView, action: str, *, with_details: bool = True
     ) -> None:
-        from pyplay.report.failure_text import failure_text  # noqa: PLC0415  # most runs have no failure
-
         del shown
         if not with_details:  # its items have shown the failure
             return

@@ -1,11 +1,10 @@
 """The default reporter, which matches the output of `ansible-playbook` line for line."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import PLUGIN_MESSAGE
+from pyplay.base.source.shapes import ResultView
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.failures import FailureFormatter
 from pyplay.report.lines import (
@@ -16,35 +15,30 @@ from pyplay.report.lines import (
     meta_lines,
     without_item,
 )
-from pyplay.report.output import format_banner
+from pyplay.report.output import Output, format_banner
 from pyplay.report.places import line_of
 from pyplay.report.recap import custom_lines, interrupted_line, recap_line, with_equal_hosts_joined
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censor, is_debug, is_gathered_facts, is_verbose, one_line
 from pyplay.report.warner import Warner
 from pyplay.tasks.contract.events import (
+    CommandOutput,
     Event,
     HostEnd,
     HostStart,
+    HostStats,
     Include,
     ItemEnd,
     JobPoll,
     MetaAction,
+    PlayStart,
     Reporter,
     RunEnd,
     RunStart,
     TaskStart,
     Warned,
 )
-from pyplay.tasks.contract.messages import ItemResult, JobState
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import CommandOutput, HostStats, PlayStart
-    from pyplay.tasks.contract.messages import FileChange, TaskResult
+from pyplay.tasks.contract.messages import FileChange, ItemResult, JobState, TaskResult
 
 _MAX_FILES = 30  # for one task and host
 

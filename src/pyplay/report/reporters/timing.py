@@ -6,18 +6,13 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.report.places import line_of
-from pyplay.tasks.contract.events import Reporter, RunEnd, RunStart
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import TaskStart
+from pyplay.tasks.contract.events import Reporter, RunEnd, RunStart, TaskStart
+lazy from pyplay.report.output import Output
 
 _TIME_FORMAT = "%A %d %B %Y  %H:%M:%S %z"
 

@@ -1,20 +1,14 @@
 """The reporter `tree`: writes each host's last result to a file named after the host."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.report.atomic_files import write_atomically
 from pyplay.report.dump import dump
 from pyplay.report.shown import censor, clean
 from pyplay.tasks.contract.events import HostEnd, Reporter, RunEnd
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.report.output import Output
+lazy from pyplay.report.output import Output
 
 
 class TreeReporter(Reporter):

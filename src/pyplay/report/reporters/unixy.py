@@ -1,9 +1,6 @@
 """The reporter `unixy`: one short line per host, with the output and message after the host name."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
 
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.dump import dump
@@ -11,12 +8,9 @@ from pyplay.report.failures import FailureFormatter
 from pyplay.report.recap import interrupted_line, recap_line
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.report.shown import clean, is_verbose
-from pyplay.tasks.contract.events import CENSORED_ITEM
-
-if TYPE_CHECKING:
-    from pyplay.report.output import Output
-    from pyplay.tasks.contract.events import Event, HostEnd, Include, PlayStart, RunEnd, RunStart, TaskStart
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.events import CENSORED_ITEM, Event, HostEnd, Include, PlayStart, RunEnd, RunStart, TaskStart
+lazy from pyplay.report.output import Output
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 _MAX_NAMED_HOSTS = 4  # a play with more hosts shows only their number
 

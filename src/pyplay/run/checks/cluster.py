@@ -3,10 +3,8 @@
 What depends on a template, a condition or an include is refused by the worker, when the task is reached.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError, not_on_cluster
 from pyplay.base.diagnostics.model import Diagnostic
@@ -18,7 +16,9 @@ from pyplay.executor.cluster.zones import (
 )
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.templating.syntax import has_template
+from pyplay.language.templating.templar import Templar
 from pyplay.run.checks.connections import first_defined, plain_sources, route_key
 from pyplay.run.variables import LazyVariables
 from pyplay.tasks.hand_over import WITHOUT_PYTHON, HandOver, refusal_on_worker
@@ -28,14 +28,9 @@ from pyplay.transport.connection.kinds import DEVICE_KINDS, LOCAL_KINDS, SSH_KIN
 from pyplay.transport.connection.login.config import SshConfigError, SshConfigs
 from pyplay.transport.connection.login.table import NeedsSsh
 from pyplay.transport.connection.login.target import plan_login
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.executor.cluster.nodes import Node
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.run.project import Project
+lazy from pyplay.executor.cluster.nodes import Node, find_nodes
+lazy from pyplay.executor.cluster.server import Server
+lazy from pyplay.run.project import Project
 
 _INLINE_KEYS = frozenset({"ansible_private_key", "ansible_ssh_private_key"})
 
@@ -116,9 +111,6 @@ class ClusterCheck:
         return None
 
     def _has_worker_for(self, zones: set[str]) -> bool:
-        from pyplay.executor.cluster.nodes import find_nodes  # noqa: PLC0415  # these need the extra `cluster`
-        from pyplay.executor.cluster.server import Server  # noqa: PLC0415
-
         if not any(zones.issubset(node.zones) for node in self._nodes):
             server = Server.of(self._project.settings.executor, self._project.settings.executor_timeout)
             self._nodes = find_nodes(server, lambda _: None, zones, server.interval)

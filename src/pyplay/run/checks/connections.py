@@ -4,25 +4,20 @@ A task's *route* is the connection and become method with which it reaches its h
 the hosts to check, because evaluating the variables of every host would be slow.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.language.collections.ansible_package import programs_on_path
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import has_template, is_template
 from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.option_sources import PROGRAM, OptionSources, defined_names
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import TemplarSource
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.context import TemplarSource
 
 _VARIABLES = ("ansible_connection", "ansible_become", "ansible_become_method", PROGRAM)
 

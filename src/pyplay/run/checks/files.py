@@ -1,9 +1,9 @@
 """Static checks of a task's file options: modes parsed as decimal, and missing sources."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Sequence
+from typing import Any
+lazy from shlex import split
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.booleans import may_be_true, read_boolean
@@ -11,14 +11,12 @@ from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.arguments import RAW, VARIABLE
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.workspace import similar_file
 from pyplay.language.templating.lookups.search import candidates, find_file
 from pyplay.run.checks.options import is_unknown
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.base.source.diagnostic_text import source_line
+lazy from pyplay.base.source.text_place import place_in_text
 
 _MODE_OPTIONS = ("mode", "directory_mode")
 _OCTAL = r"[0-7]{3,4}"
@@ -32,8 +30,6 @@ def decimal_mode_warnings(task: Task) -> Iterator[Diagnostic]:
         if type(value) is not int or not re.fullmatch(_OCTAL, str(value)):
             continue
         origin = task.arg_origins.get(name)
-        from pyplay.base.source.diagnostic_text import source_line  # noqa: PLC0415
-
         line = source_line(origin) if origin else None
         if origin is None or line is None:
             continue
@@ -76,8 +72,6 @@ def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diag
     is_literal = isinstance(raw_value, str) and str(raw_value) == name and origin_of(raw_value) is not None
     length = len(name) if is_literal else 0
     if is_literal and key != RAW and origin == task.arg_origins.get(key):
-        from pyplay.base.source.text_place import place_in_text  # noqa: PLC0415
-
         origin, length = place_in_text(origin, key, name)
     return Diagnostic(
         "missing-file",
@@ -125,8 +119,6 @@ def _is_remote_archive(args: Any, src: str) -> bool:
 
 
 def _first_word(line: str) -> str | None:
-    from shlex import split  # noqa: PLC0415  # needed only for the script action
-
     try:
         words = split(line)
     except ValueError:

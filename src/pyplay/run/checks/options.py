@@ -3,30 +3,25 @@
 Only literal values can be checked. Templates and vault values are skipped, because they are not known yet.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, is_list, is_map
 from pyplay.base.source.text import SourceMap, Trusted, origin_of
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.arguments import RAW, VARIABLE
 from pyplay.language.playbook.keywords import KEYWORDS, TASK
+from pyplay.language.playbook.model import Task
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
-from pyplay.tasks.actions.spec import validate_args, with_old_forms
+from pyplay.tasks.actions.spec import Fault, validate_args, with_old_forms
 from pyplay.tasks.actions.tables import OptionTable
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.actions.spec import Fault
+lazy from pyplay.base.source.diagnostic_text import source_line
+lazy from pyplay.base.source.text_place import name_place, place_in_text
 
 _ACTION_GROUP_PREFIX = "group/"
 _KEY_AND_VALUE = r"([A-Za-z_]\w*)(?::| +)(\S.*)"
@@ -139,8 +134,6 @@ def _unknown_option_diagnostics(task: Task, table: OptionTable, unknown_names: l
     for name in unknown_names:
         if name in table.spec.get("also", ()) or name.startswith("_"):
             continue
-        from pyplay.base.source.text_place import name_place  # noqa: PLC0415
-
         origin, length = name_place(name, task.args, task.arg_origins)
         yield Diagnostic(
             "unknown-option",
@@ -163,8 +156,6 @@ def _unknown_option_help(name: str, option_names: Sequence[str], task: Task, ori
     key_and_value = re.match(_KEY_AND_VALUE, name)
     # Inside braces, YAML parses `key:value` without a space as a single key.
     if key_and_value is not None and key_and_value[1] in option_names and origin is not None:
-        from pyplay.base.source.diagnostic_text import source_line  # noqa: PLC0415
-
         line = (source_line(origin) or "").strip()
         return f"write: {line.replace(name, f'{key_and_value[1]}: {key_and_value[2]}', 1)}"
     if name in KEYWORDS and TASK in KEYWORDS[name].on and origin is not None:
@@ -193,8 +184,6 @@ def _locate(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, 
     parts: list[str] = re.findall(_PATH_PART, fault.option)
     head = parts[0] if parts else ""
     key = next((name for name in task.args if table.names.get(name) == head), head)
-    from pyplay.base.source.text_place import name_place, place_in_text  # noqa: PLC0415
-
     origin, length = name_place(key, task.args, task.arg_origins)
     if key not in task.args:
         return key, task.origin, 0

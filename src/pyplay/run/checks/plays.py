@@ -11,9 +11,8 @@ warning, because Ansible might run the playbook successfully. A task is uncertai
 - the play has no hosts, or an earlier `meta` task may end the play or the host.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any, Protocol, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -23,7 +22,7 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.compile import compile_handlers, compile_play
-from pyplay.language.playbook.model import Block, TaskKind
+from pyplay.language.playbook.model import Block, Play, Role, Task, TaskKind
 from pyplay.language.playbook.places import search_path
 from pyplay.language.playbook.tags import matches, split_tags
 from pyplay.language.playbook.walk import Position, Visitor, tasks_of
@@ -32,16 +31,11 @@ from pyplay.run.checks.files import decimal_mode_warnings, missing_source, reads
 from pyplay.run.checks.options import is_unknown, option_diagnostics
 from pyplay.scheduler.handlers import qualified_names
 from pyplay.scheduler.render import flattened
+from pyplay.tasks.actions.tables import OptionTables
 from pyplay.transport.connection.kinds import LOGIN_KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.language.playbook.model import Play, Role, Task
-    from pyplay.language.templating.inspection import Inspector
-    from pyplay.tasks.actions.tables import OptionTables
-
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.language.templating.inspection import Inspector
+lazy from pyplay.run.checks.roles import role_diagnostics
 
 _ENDING_ACTIONS = ("end_play", "end_host", "end_batch", "end_role")
 _UNCERTAIN = Position(certain=False)
@@ -203,8 +197,6 @@ class EarlyCheck:
             if self._may_have_new_variables or play.vars_files or name in prompted_names or name in self._registered:
                 return False
             return not name.startswith("ansible_") and not self._context.has_variable(play, task, name)
-
-        from pyplay.run.checks.roles import role_diagnostics  # noqa: PLC0415
 
         for diagnostic, may_change in role_diagnostics(task, role, self._options.extra_vars, is_missing):
             may_be_overridden = may_change and (self._may_have_new_variables or str(diagnostic.key) in self._registered)

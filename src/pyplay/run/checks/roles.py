@@ -4,25 +4,18 @@ This finds invalid literal values in role parameters, extra vars and `vars`. It 
 not defined anywhere.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Variables, is_list, is_map
 from pyplay.base.source.text import SourceMap, origin_of
+from pyplay.language.playbook.model import Role, Task
 from pyplay.run.checks.options import is_unknown, item_with_origin
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.actions.local.validate_argument_spec import options_of
-from pyplay.tasks.actions.spec import names_in, validate_args
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Role, Task
-    from pyplay.tasks.actions.spec import Fault
+from pyplay.tasks.actions.spec import Fault, names_in, validate_args
 
 _UNKNOWN_VALUE = "{{ … }}"  # placeholder for a value that is not known yet
 _PATH_PART = re.compile(r"[^.\[\]]+")

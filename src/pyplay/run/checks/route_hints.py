@@ -7,28 +7,23 @@ looks for those names in variables that are already loaded, and in the raw text 
 
 # ruff: noqa: PTH123, PTH208  # these reads only give hints, so a plan need not record them
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.paths import is_file
 from pyplay.language.inventory.members import Host
 from pyplay.language.inventory.patterns import select_names
+from pyplay.language.playbook.model import Play
 from pyplay.language.templating.syntax import has_template
 from pyplay.scheduler.render import host_pattern
 from pyplay.transport.connection.kinds import CORE_KINDS, CORE_METHODS, WINDOWS_COLLECTIONS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Play
-    from pyplay.run.project import Project
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.run.project import Project
 
 _CONNECTION, _METHOD, _ZONE = "ansible_connection", "ansible_become_method", "pyplay_zone"
 _FOR_CORE = CORE_KINDS + CORE_METHODS

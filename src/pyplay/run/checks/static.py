@@ -1,13 +1,13 @@
 """Run the static checks on a project's plays, before any host is contacted."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.playbook.unused_plugins import unused_plugins
 from pyplay.language.templating.scope import MISSING
 from pyplay.run.checks.plays import EarlyCheck
@@ -18,13 +18,14 @@ from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.hosts.option_sources import PROGRAM
 from pyplay.transport.connection.kinds import LOGIN_KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import TemplarSource
+lazy from pyplay.executor.cluster.zones import DEFAULT_ZONE, zone_of
+lazy from pyplay.language.templating.inspection import Inspector
+lazy from pyplay.run.checks.cluster import ClusterCheck
+lazy from pyplay.run.checks.connections import RouteCheck
+lazy from pyplay.run.dependencies import dependency_problems
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler import listing
+lazy from pyplay.scheduler.context import TemplarSource
 
 _MAX_CHECKED_HOSTS = 200  # the maximum number of hosts whose variables are checked
 _LOCAL_ADDRESS_PREFIXES = ("localhost", "127.", "::1")
@@ -43,8 +44,6 @@ def check_plays(project: Project, plays: Sequence[Play], variables: TemplarSourc
     problems = _find_problems(project, plays, variables, run=run, routes=run)
     if _may_have_dependencies(project, plays):
         # imports the whole `graph` package
-        from pyplay.run.dependencies import dependency_problems  # noqa: PLC0415
-
         problems += dependency_problems(project, plays, variables)
     errors = [problem for problem in problems if problem.severity is Severity.ERROR]
     for problem in problems:
@@ -56,8 +55,6 @@ def check_plays(project: Project, plays: Sequence[Play], variables: TemplarSourc
 
 def check_syntax(project: Project, plays: Sequence[Play], variables: TemplarSource) -> None:
     """Check `plays` as `--syntax-check` does. Raises AuthorError."""
-    from pyplay.scheduler import listing  # noqa: PLC0415  # a run does not need it
-
     listing.check_plays(plays, variables)
     check_plays(project, plays, variables, run=False)
 
@@ -107,8 +104,6 @@ def _find_problems(
     """
     inspector = None
     if not run:
-        from pyplay.language.templating.inspection import Inspector  # noqa: PLC0415  # only needed for --syntax-check
-
         inspector = Inspector(project.environment)
     play_info = _PlayInfo(project, variables, run=run)
     checker = EarlyCheck(
@@ -174,7 +169,6 @@ class _PlayInfo:
         """
         check = None
         if suspects := suspected_hosts(self._project, plays):
-            from pyplay.run.checks.connections import RouteCheck  # noqa: PLC0415  # few runs need this check
 
             def hosts_of(play: Play) -> list[str]:
                 return [host for host in self._hosts_of(play) if host in suspects]
@@ -184,15 +178,11 @@ class _PlayInfo:
             if suspects and not self._project.request.executor:
                 self._warn_of_zones(plays, suspects)
             return check
-        from pyplay.run.checks.cluster import ClusterCheck  # noqa: PLC0415  # only on a cluster
-
         on_cluster = ClusterCheck(self._project, plays, self._hosts_of).check
         return lambda play, task: (check and check(play, task)) or on_cluster(play, task)
 
     def _warn_of_zones(self, plays: Sequence[Play], suspects: set[str]) -> None:
         """Warn once if a run without a cluster has hosts in a zone."""
-        from pyplay.executor.cluster.zones import DEFAULT_ZONE, zone_of  # noqa: PLC0415  # few runs have suspects
-
         for play, host in ((each, name) for each in plays for name in self._hosts_of(each) if name in suspects):
             with suppress(AuthorError):
                 if (zone := zone_of(self._variables.templar(host, play, None))) != DEFAULT_ZONE:

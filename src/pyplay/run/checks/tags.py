@@ -1,21 +1,14 @@
 """Warn of a tag on the command line that no task has. Such a run would succeed, and do too little or too much."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator, Sequence
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.reserved import RESERVED_TAGS
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.language.playbook.tags import ALWAYS, NEVER, matches, split_tags
 from pyplay.language.playbook.walk import AsWritten
 from pyplay.run.checks.options import is_unknown
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Task
 
 _OF_MOLECULE = ("notest", "molecule-notest", "molecule-idempotence-notest")  # it skips them in every project
 _INCLUDE_HINT = "a task of include_tasks or include_role is selected only if the include has the tag, too"

@@ -1,27 +1,34 @@
 """Record a command in the history of runs. The history never makes a command fail."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 from time import time
-from typing import TYPE_CHECKING, Self
+from types import TracebackType
+from typing import Self
+lazy from pathlib import Path
 
 from pyplay.base.diagnostics.errors import AuthorError, InventoryError, PyplayError
 from pyplay.base.state import state_directory
 from pyplay.run.request import RunRequest
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-    from types import TracebackType
-
-    from pyplay.history.findings import Finding
-    from pyplay.history.recorder import HistoryRecorder, RunHead
-    from pyplay.run.console import Console
-    from pyplay.run.history_recording.intentions import Intentions
-    from pyplay.run.project import Project
+lazy from pyplay.base.source.git import git_revision
+lazy from pyplay.base.user import who_am_i
+lazy from pyplay.history.attempts import INTENDED, WITHDRAWN
+lazy from pyplay.history.findings import ERROR, NOT_REACHED, UNREAD, Finding
+lazy from pyplay.history.origin import ci_job, command_line, destination_of
+lazy from pyplay.history.recorder import HistoryRecorder, OutputRetention, RunHead
+lazy from pyplay.history.sharing import Sharing
+lazy from pyplay.language.inventory.patterns import HostNames
+lazy from pyplay.report.names import LOOKALIKES, has_builtin_reporter
+lazy from pyplay.run import status_notes
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.history_recording.intentions import Intentions
+lazy from pyplay.run.project import Project
+lazy from pyplay.run.stack_names import declared_moves, playbook_name
+lazy from pyplay.run.timeouts import without_hanging
+lazy from pyplay.tasks.contract.events import is_output_closed
 
 _SHOW_DIFFS = frozenset({"default", "yaml", "debug", "skippy", "actionable", "stderr", "minimal", "json", "jsonl"})
 _SHOW_FAILURES = _SHOW_DIFFS | {"default_without_diff", "oneline"}
@@ -119,8 +126,6 @@ class CommandRecording:
         if isinstance(error, KeyboardInterrupt):
             self.ended(INTERRUPTED)
         elif error is not None:
-            from pyplay.tasks.contract.events import is_output_closed  # noqa: PLC0415  # not before the zygote is forked
-
             self._ending = (
                 ("interrupted", None, "The run's output stream was closed.")
                 if is_output_closed(error)
@@ -171,15 +176,10 @@ class _WatchedRun:
 
     @cached_property
     def _intentions(self) -> Intentions:
-        from pyplay.run.history_recording.intentions import Intentions  # noqa: PLC0415  # not before the zygote is forked
-
         return Intentions(self._project, self._only, self._share_start)
 
     @cached_property
     def recorder(self) -> HistoryRecorder:
-        from pyplay.history.recorder import HistoryRecorder, OutputRetention  # noqa: PLC0415  # not before the zygote is forked
-        from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415
-
         settings, choice = self._project.settings, self._console.choice
         # What a callback plugin prints is unknown.
         is_builtin = all(has_builtin_reporter(name) and name not in LOOKALIKES for name in choice.names[:1])
@@ -195,14 +195,6 @@ class _WatchedRun:
         )
 
     def _describe(self) -> RunHead:
-        from pathlib import Path  # noqa: PLC0415  # not before the zygote is forked
-
-        from pyplay.base.source.git import git_revision  # noqa: PLC0415
-        from pyplay.base.user import who_am_i  # noqa: PLC0415
-        from pyplay.history.origin import ci_job, command_line, destination_of  # noqa: PLC0415
-        from pyplay.history.recorder import RunHead  # noqa: PLC0415
-        from pyplay.run.stack_names import playbook_name  # noqa: PLC0415
-
         request, defaults = self._project.request, RunRequest().options()
         options = {name: value for name, value in request.options().items() if value not in (defaults[name], [])}
         arguments = request.playbooks or filter(None, [request.pattern])
@@ -235,8 +227,6 @@ class _WatchedRun:
 
     def _own_name(self) -> str:
         """Return this machine's name if the run is a `pull`, whose limit lists all the names that it may have."""
-        from pyplay.language.inventory.patterns import HostNames  # noqa: PLC0415  # not before the zygote is forked
-
         limit = self._project.request.limit
         if not isinstance(limit, HostNames):
             return ""
@@ -284,8 +274,6 @@ class _WatchedRun:
 
     def _has_begun(self) -> bool:
         """Whether the command has come to a host, other than to plan."""
-        from pyplay.history.attempts import INTENDED, WITHDRAWN  # noqa: PLC0415  # not before the zygote is forked
-
         stages = {stage for hosts in self.recorder.attempts.stages.values() for stage in hosts.values()}
         return not stages <= {INTENDED, WITHDRAWN}
 
@@ -296,10 +284,6 @@ class _WatchedRun:
 
     def _last_findings(self, outcome: str, error: BaseException | None) -> Iterator[Finding]:
         """Yield what a real run says about the hosts that it has made no attempt on."""
-        from pyplay.history.findings import ERROR, NOT_REACHED, UNREAD, Finding  # noqa: PLC0415  # not before the zygote is forked
-        from pyplay.run import status_notes  # noqa: PLC0415
-        from pyplay.run.stack_names import declared_moves  # noqa: PLC0415
-
         project, recorder, head = self._project, self.recorder, self.recorder.head
         is_saved_destroy = not project.playbooks and (recorder.attempts.stages or not error)
         if recorder.is_withdrawn or is_saved_destroy:
@@ -336,9 +320,6 @@ class _WatchedRun:
                 without_hanging(self._project, sharing.url, lambda: sharing.announce(tables), _START_SECONDS)
 
     def _share(self) -> None:
-        from pyplay.history.sharing import Sharing  # noqa: PLC0415  # only with a shared history
-        from pyplay.run.timeouts import without_hanging  # noqa: PLC0415
-
         def upload() -> None:
             with sharing.server() as server:
                 sharing.upload(server)

@@ -1,25 +1,20 @@
 """Tell the history which hosts a run is meant for, and which of them have no play left."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import AHEAD, NotAhead
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import inputs
 from pyplay.history.recorder import Course
 from pyplay.language.inventory.patterns import select_names
+from pyplay.language.playbook.model import Play
 from pyplay.language.templating.syntax import is_template
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.render import Renderer, flattened, host_pattern
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.playbook.model import Play
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 
 class Intentions(Course):

@@ -1,10 +1,7 @@
 """A stand-in for a project that cannot be opened, so that the history can still record its run."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.config.settings import SETTINGS, Settings
 from pyplay.base.config.settings_load import read_settings
@@ -12,12 +9,10 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
 from pyplay.history.database import database_path
 from pyplay.language.inventory.model import Inventory
+from pyplay.run.console import Console
 from pyplay.run.opening import open_quietly
+from pyplay.run.project import Project
 from pyplay.run.request import Caller, RunRequest
-
-if TYPE_CHECKING:
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
 
 _ALSO_NEEDED = ("ledger_url", "inventory", "workspace")
 

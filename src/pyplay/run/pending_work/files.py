@@ -9,24 +9,19 @@ In format 1, the name was `PLAYBOOK-HOST-HANDLER`, by the playbook's real path a
 
 # ruff: noqa: PTH103, PTH105, PTH108, PTH123, PTH208  # pathlib is slow to import
 
-from __future__ import annotations
-
 import json
 import os
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.state import state_directory
 from pyplay.history.origin import playbook_identity
 from pyplay.history.pending_work import PendingWork, name_digest
 from pyplay.run.stack_names import declared_moves, playbook_name, renamed_playbooks
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.history.rows import Playbook
-    from pyplay.run.project import Project
+lazy from pyplay.history.rows import Playbook
+lazy from pyplay.run.project import Project
 
 FORMAT = 2
 

@@ -4,31 +4,24 @@ Such a run must do what Ansible does. So it only warns about the handlers of ear
 `--run-pending-handlers`. Each of its playbooks has its own pending work.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.history.pending_work import PendingKind, PendingWork, handler_key, handler_work, name_key, task_key
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.report.shown import some_of
-from pyplay.run.pending_work.store import PendingStore
+from pyplay.run.pending_work.store import LedgerBackend, PendingStore
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.stack_names import playbook_name
+from pyplay.scheduler.context import RunContext
 from pyplay.scheduler.render import flattened
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.history.recorder import HistoryRecorder
-    from pyplay.language.playbook.model import Task
-    from pyplay.run.pending_work.store import LedgerBackend
-    from pyplay.run.project import Project
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext
+lazy from pyplay.history.recorder import HistoryRecorder
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.batch import Batch
 
 
 class RegularRunTracker(PendingTracker):

@@ -5,47 +5,43 @@ commands that write there. The others keep their handlers in the user's files. E
 when the work is done. Each change also goes into the run's log, from which `status` shows it.
 """
 
-from __future__ import annotations
-
 import os
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
 from pyplay.history.pending_work import PendingKind, PendingWork, handler_key, handler_work, notification_work
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.run.pending_work.files import PendingFiles
+lazy from pyplay.history.recorder import HistoryRecorder
+lazy from pyplay.history.rows import Playbook
+lazy from pyplay.run.project import Project
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-    from typing import Protocol
 
-    from pyplay.history.recorder import HistoryRecorder
-    from pyplay.history.rows import Playbook
-    from pyplay.language.playbook.model import Task
-    from pyplay.run.project import Project
+class Backend(Protocol):
+    """One place from which pending work is read."""
 
-    class Backend(Protocol):
-        """One place from which pending work is read."""
+    def of(self, host: str) -> Mapping[str, PendingWork]:
+        """Return the work that is pending on `host`, by key."""
+        ...
 
-        def of(self, host: str) -> Mapping[str, PendingWork]:
-            """Return the work that is pending on `host`, by key."""
-            ...
+    def delete(self, host: str, key: str) -> None:
+        """Clear pending work."""
 
-        def delete(self, host: str, key: str) -> None:
-            """Clear pending work."""
 
-    class LedgerBackend(Backend, Protocol):
-        """The pending work in the ledger, which a higher package provides."""
+class LedgerBackend(Backend, Protocol):
+    """The pending work in the ledger, which a higher package provides."""
 
-        def put(self, host: str, work: PendingWork) -> None:
-            """Make `work` pending."""
+    def put(self, host: str, work: PendingWork) -> None:
+        """Make `work` pending."""
 
-        def save(self) -> None:
-            """Write the changes."""
+    def save(self) -> None:
+        """Write the changes."""
 
 
 _HOSTS_IN_HISTORY = "SELECT DISTINCT host FROM latest WHERE aspect GLOB ? AND number"

@@ -5,11 +5,10 @@ before that task. If the host does not reach the task, the handler runs at the e
 would be after the host has returned to service, so it runs before the `post_tasks` (see `_restart_points`).
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
-from typing import TYPE_CHECKING, cast
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -26,19 +25,14 @@ from pyplay.history.pending_work import (
 from pyplay.language.playbook.compile import compile_play
 from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.playbook.walk import tasks_of
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.selection import flushes_handlers
 from pyplay.scheduler.state import Phase
-from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from pyplay.run.pending_work.store import PendingStore
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import Round
+from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.run.pending_work.store import PendingStore
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.iterator import PlayIterator
 
 _MAX_REMOVED, _MAX_SEARCHED = 50, 4000
 _ARGUMENT = "argument "  # marks the last part of a path, which counts only as the argument of a command

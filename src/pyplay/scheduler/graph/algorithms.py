@@ -1,13 +1,8 @@
 """Graph algorithms. Nodes are numbered from 0, and `needs[n]` holds the nodes that node `n` depends on."""
 
-from __future__ import annotations
-
 import heapq
 from collections import deque
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 type Needs = Sequence[Collection[int]]
 

@@ -13,20 +13,22 @@ group gets its own dependencies. A `Unit` is a task or a block.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import chain
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
-from pyplay.language.playbook.model import Block, Task
+from pyplay.language.playbook.model import Block, DependsOn, Task
 from pyplay.language.playbook.uses import KeyTree, Use, uses_of
 from pyplay.language.playbook.walk import tasks_of, walk
 from pyplay.scheduler.graph.algorithms import sort
 from pyplay.scheduler.graph.links import Links, follow_links, links_of
 from pyplay.scheduler.graph.model import Dependency, Edge, Graph, Node, NodeKind, Reason
 from pyplay.scheduler.graph.preview import Preview
+from pyplay.scheduler.graph.profiles import Profiles
 from pyplay.scheduler.graph.references import (
     fact_dependencies,
     forward_references,
@@ -35,13 +37,7 @@ from pyplay.scheduler.graph.references import (
 )
 from pyplay.scheduler.graph.units import Unit, label_of, members_of, units_of
 from pyplay.scheduler.graph.validation import check_cycles
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.playbook.model import DependsOn
-    from pyplay.scheduler.graph.names import TaskNames
-    from pyplay.scheduler.graph.profiles import Profiles
+lazy from pyplay.scheduler.graph.names import TaskNames
 
 
 class HostGroup(NamedTuple):

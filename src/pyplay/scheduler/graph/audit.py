@@ -9,23 +9,20 @@ from __future__ import annotations
 import posixpath
 import re
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 from pyplay.language.playbook.footprint import PACKAGES
 from pyplay.language.playbook.footprints import footprint_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.uses import PATH, UNKNOWN, Use, path_key
 from pyplay.scheduler.graph.algorithms import ancestors
 from pyplay.scheduler.graph.links import Links, follow_links
 from pyplay.scheduler.graph.variables import templates_in
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.scheduler.graph.analysis import HostGroup
-    from pyplay.scheduler.graph.build import Draft
-    from pyplay.scheduler.graph.profiles import Profile, Profiles
+lazy from pyplay.ledger.resources.model import Resource
+lazy from pyplay.scheduler.graph.analysis import HostGroup
+lazy from pyplay.scheduler.graph.build import Draft
+lazy from pyplay.scheduler.graph.profiles import Profile, Profiles
 
 _PATH = re.compile(r"""(?:(?<![\w/:.\0~}-])/|<ansible_[^>]*>/)[^\s'"`;|&<>(),]+""")
 _REDIRECTION = re.compile(r"""(?:>\s*|\b(?:tee|touch|mkdir|rm)\s+(?:-\S+\s+)*)['"]?([\w.~][\w./-]*)""")

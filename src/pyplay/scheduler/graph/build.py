@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.language.playbook.action_table import traits_of
@@ -16,9 +17,6 @@ from pyplay.scheduler.graph.algorithms import dependents, sort
 from pyplay.scheduler.graph.model import Dependency, Edge, Graph, Node, NodeKind, Reason
 from pyplay.scheduler.graph.units import Unit, is_include, label_of, units_of
 from pyplay.scheduler.graph.validation import roots, validate
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
 
 
 class Item(NamedTuple):

@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, NamedTuple
 
 from pyplay.scheduler.graph.algorithms import essential_edges
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.graph.audit import Finding
-    from pyplay.scheduler.graph.model import Graph
+lazy from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.scheduler.graph.audit import Finding
+lazy from pyplay.scheduler.graph.model import Graph
 
 
 class Picture(NamedTuple):

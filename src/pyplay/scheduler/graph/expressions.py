@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator
+from typing import NamedTuple
 
 import jinja2
 from jinja2 import nodes
@@ -17,9 +18,6 @@ from pyplay.base.source.syntax_trees import (
 )
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.effects import Effects, Reads, effects_by_name
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _GUARDS = frozenset({"d", "default", "defined", "undefined", "select", "reject", "ternary", "type_debug"})
 _BRANCHES = (nodes.If, nodes.CondExpr, nodes.And, nodes.Or, nodes.For, nodes.Macro, nodes.Assign, nodes.AssignBlock)

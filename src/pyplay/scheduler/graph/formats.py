@@ -3,22 +3,16 @@
 Arrows point to the task that runs later.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil
 import subprocess
 import textwrap
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.scheduler.graph.model import NodeKind, Reason
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.source.shapes import JsonObject
+lazy from pyplay.base.source.shapes import JsonObject
 
 _MAX_TITLE_HOSTS = 4
 _LABEL_WIDTH = 34

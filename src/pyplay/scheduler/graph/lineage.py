@@ -3,24 +3,18 @@
 The `lifecycle` keyword needs this to resolve task names, and to find the tasks that depend on a replaced resource.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Iterable
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.compile import compile_play
+from pyplay.language.playbook.model import Play, Task
 from pyplay.scheduler.graph.names import TaskNames
+from pyplay.scheduler.graph.profiles import Profiles
 from pyplay.scheduler.graph.references import named_dependencies, variable_dependencies
 from pyplay.scheduler.graph.units import is_include
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.scheduler.graph.profiles import Profiles
 
 
 class Lineage:

@@ -4,22 +4,16 @@ A *use* is a task's read or write of a path. Paths are represented as keys, such
 defined in `language.playbook.uses`.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
+from collections.abc import Iterable, Iterator
 from itertools import chain
-from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.arguments import RAW
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.uses import PATH, Use, path_key
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.graph.preview import Preview
+lazy from pyplay.scheduler.graph.preview import Preview
 
 type Links = list[tuple[tuple[str, ...], str]]
 """The key of each link, with the path of its target."""

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.language.playbook.model import Task
 
 
 class Reason(StrEnum):

@@ -4,11 +4,9 @@ A reference is a task's name, id or address, the name of a block, or `role:NAME`
 path of plays, roles and includes that leads to it (see `language/playbook/addresses.py`).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Iterable, Iterator
 from itertools import takewhile
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.suggest import did_you_mean
@@ -18,9 +16,6 @@ from pyplay.language.playbook.model import Block, Task, TaskKind
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.links import makes_link
 from pyplay.scheduler.graph.units import Unit, members_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 _ROLE = "role:"
 _HELP = "write the name or id of a task or block of this play, or role:NAME; for an included task, name the include"

@@ -4,10 +4,9 @@ Parts that cannot be rendered yet, or not without side effects, are replaced by 
 `/etc/{{ result.stdout }}.conf` becomes `/etc/`, the placeholder, and `.conf`.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.source.shapes import is_list
@@ -19,12 +18,8 @@ from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import MISSING
 from pyplay.language.templating.syntax import has_template
 from pyplay.scheduler.graph.variables import HERE, PlayVariables, Reads, templates_in
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.language.templating.templar import Templar
 
 _EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
 _FACT = re.compile(r"""ansible_[\w.\[\]'"]+""")

@@ -6,10 +6,11 @@ across all hosts. A task has the same profile on every host.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from functools import cached_property
 from operator import attrgetter
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import inputs
@@ -27,9 +28,6 @@ from pyplay.language.templating.syntax import has_template
 from pyplay.scheduler.graph.preview import texts_on_any_host
 from pyplay.scheduler.graph.units import is_include
 from pyplay.scheduler.graph.variables import PlayVariables, Reads, templates_in
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 _keywords = attrgetter(*(
     row.field for row in TASK_FIELDS if row.when is not When.NEVER and row.takes not in (Takes.CONDITIONS, Takes.VARS)

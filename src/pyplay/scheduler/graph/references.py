@@ -1,11 +1,11 @@
 """Find the dependencies that arise from names: tasks named in `depends_on`, and variables that tasks set."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Collection, Iterator, Sequence
+from typing import Any
 
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.shapes import is_list
 from pyplay.base.source.text import origin_of
@@ -17,12 +17,7 @@ from pyplay.scheduler.graph.model import Dependency, Reason
 from pyplay.scheduler.graph.profiles import Profiles, may_return_facts, sets_any_name
 from pyplay.scheduler.graph.units import is_include
 from pyplay.scheduler.graph.variables import templates_in
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.scheduler.graph.names import TaskNames
+lazy from pyplay.scheduler.graph.names import TaskNames
 
 
 def named_dependencies(tasks: Sequence[Task], names: TaskNames, wanted: Callable[[Task], bool]) -> list[Dependency]:

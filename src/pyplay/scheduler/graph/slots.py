@@ -8,13 +8,11 @@ from __future__ import annotations
 
 import heapq
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Hashable, Iterable, Iterator
+from typing import NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Hashable, Iterable, Iterator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.graph.model import Dependency
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.scheduler.graph.model import Dependency
 
 PER_HOST = 10
 

@@ -5,16 +5,11 @@ together, because it is not known until its end whether a failure was rescued. O
 tasks, and are flattened.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Iterator
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.model import Block, Task, TaskKind
 from pyplay.language.playbook.walk import marks_end_of_role
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
 
 type Unit = Task | Block
 

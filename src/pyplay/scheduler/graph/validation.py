@@ -1,18 +1,13 @@
 """Check that a graph has no cycle and exactly one root."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.cycles import format_cycle
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.scheduler.graph.algorithms import cycles
 from pyplay.scheduler.graph.model import Graph, Reason
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 
 def check_cycles(graph: Graph) -> None:

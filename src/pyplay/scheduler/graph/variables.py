@@ -6,12 +6,14 @@ result covers all hosts of the play.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import field
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
@@ -19,13 +21,8 @@ from pyplay.language.templating.scope import MISSING, Scope
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.variables.magic import MAGIC
 from pyplay.scheduler.graph.expressions import TextReads, analyze_text
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.language.templating.templar import Templar
 
 type Templars = Callable[[str | None, Play, Task | None], Templar]
 

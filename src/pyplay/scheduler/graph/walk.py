@@ -5,14 +5,12 @@ Every node gets a *cause*, which it passes on to the nodes that depend on it: th
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from enum import Enum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.scheduler.graph.algorithms import dependents, heights
 from pyplay.scheduler.graph.model import Graph, NodeKind, Reason
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 class Failure(NamedTuple):

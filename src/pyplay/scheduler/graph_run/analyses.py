@@ -6,14 +6,17 @@ is contacted, so facts and registered values are not available.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.prefixes import short_name
+from pyplay.language.inventory.model import Inventory
 from pyplay.language.playbook.compile import compile_handlers, compile_play
+from pyplay.language.playbook.model import Block, Play, Task
 from pyplay.language.playbook.tags import matches
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.scope import OverlayScope, Scope
@@ -22,20 +25,14 @@ from pyplay.scheduler.graph.analysis import Analysis
 from pyplay.scheduler.graph.names import TaskNames
 from pyplay.scheduler.graph.profiles import Profiles, names_set_by, sets_any_name
 from pyplay.scheduler.graph.references import named_dependencies
+from pyplay.scheduler.graph.units import Unit
 from pyplay.scheduler.graph.variables import PlayVariables
 from pyplay.scheduler.handlers import Handlers
 from pyplay.scheduler.render import Renderer, flattened
 from pyplay.scheduler.selection import select
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.language.playbook.model import Block, Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.scheduler.context import TemplarSource
-    from pyplay.scheduler.graph.units import Unit
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.scheduler.context import TemplarSource
 
 
 class _WithVarsFiles(OverlayScope):

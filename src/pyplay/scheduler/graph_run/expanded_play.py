@@ -3,22 +3,16 @@
 `--target` and the audit of `pyplay graph` use this module, so that they can analyse the included tasks, too.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.language.playbook.compile import compile_play
 from pyplay.language.playbook.include_walk import IncludeWalk
+from pyplay.language.playbook.model import Block, Play, Task
 from pyplay.language.playbook.uses import UNKNOWN
 from pyplay.scheduler.graph.names import TaskNames
 from pyplay.scheduler.graph.preview import texts_on_any_host
 from pyplay.scheduler.graph.profiles import names_set_by
 from pyplay.scheduler.graph.units import Unit, is_include, rewrite_tasks
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.loader import PlaybookLoader
-    from pyplay.language.playbook.model import Block, Play, Task
-    from pyplay.scheduler.graph_run.analyses import PlayAnalyses
+lazy from pyplay.language.playbook.loader import PlaybookLoader
+lazy from pyplay.scheduler.graph_run.analyses import PlayAnalyses
 
 
 class ExpandedPlay(IncludeWalk):

@@ -4,19 +4,13 @@ Under the linear strategy, a failed host silently disappears from later tasks. T
 tasks as skipped, with the name of the failed task, which is called `upstream` here.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.scheduler.state import HostState, step
 from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.graph.names import TaskNames
+lazy from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.graph.names import TaskNames
 
 
 def report_skipped(context: RunContext, task: Task, host: str, upstream: str) -> None:

@@ -8,33 +8,28 @@ concurrency limits in `Slots` allow it.
 from __future__ import annotations
 
 from collections import defaultdict, deque
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.footprints import database_of
-from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.model import Block, Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.build import Draft, build
 from pyplay.scheduler.graph.preview import Preview
 from pyplay.scheduler.graph.slots import PER_HOST, HostBarriers, Job, SlotRequest, Slots
-from pyplay.scheduler.graph.variables import HERE
+from pyplay.scheduler.graph.variables import HERE, PlayVariables
 from pyplay.scheduler.graph.walk import Cause, Failure, HostWalk, ReadyNode, Route
 from pyplay.scheduler.graph_run.skipped_tasks import report_skipped
 from pyplay.scheduler.outcome import author_failure, worker_failure
 from pyplay.scheduler.results import Results
 from pyplay.tasks.contract.executor import Notice, Progress, WorkerLost
 from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, LoopStart, OutputLines, Round, TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.graph.analysis import Analysis, HostGroup
-    from pyplay.scheduler.graph.variables import PlayVariables
-    from pyplay.scheduler.strategy.base import BaseStrategy
+lazy from pyplay.scheduler.graph.analysis import Analysis, HostGroup
+lazy from pyplay.scheduler.strategy.base import BaseStrategy
 
 
 class _Host(NamedTuple):

@@ -8,10 +8,9 @@ Between stages, each host has an ordinary `HostState`. Fences, and the blocks th
 as under the linear strategy.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Iterator
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.model import Block, Role, Task
@@ -19,9 +18,6 @@ from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.profiles import Profiles, fence_of, may_return_facts
 from pyplay.scheduler.graph.units import Unit, members_of
 from pyplay.scheduler.state import HostState, step
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
 
 
 def next_stage(

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError
@@ -14,16 +15,12 @@ from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import Block, Play, Task, TaskKind
 from pyplay.language.playbook.sections import Section
 from pyplay.language.playbook.walk import tasks_of
+from pyplay.scheduler.graph.names import TaskNames
 from pyplay.scheduler.graph.profiles import Profiles, loads_variables, names_set_by, sets_any_name
 from pyplay.scheduler.graph.units import is_include, members_of
 from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.playbook.loader import PlaybookLoader
-    from pyplay.scheduler.graph.names import TaskNames
-    from pyplay.scheduler.graph_run.analyses import PlayAnalyses
+lazy from pyplay.language.playbook.loader import PlaybookLoader
+lazy from pyplay.scheduler.graph_run.analyses import PlayAnalyses
 
 
 class TaskNeeds(NamedTuple):

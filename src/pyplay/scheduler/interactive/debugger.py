@@ -4,24 +4,19 @@ Commands, as in Ansible: `p EXPRESSION`, `task.args[KEY] = VALUE`, `task_vars[KE
 variables to the task), `r` (redo), `c` (continue), `q` (quit). Without a terminal, the run continues.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable
 from enum import Enum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.diagnostic_text import escape
 from pyplay.base.source.text import Trusted
 from pyplay.scheduler.interactive.stepper import QuitRun
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 _ASSIGN = r"(task\.args|task_vars)\[\s*(['\"])(?P<key>.+?)\2\s*\]\s*=\s*(?P<value>.+)"
 _HELP = "p EXPRESSION, task.args['KEY'] = VALUE, task_vars['KEY'] = VALUE, u(pdate_task), r(edo), c(ontinue), q(uit)"

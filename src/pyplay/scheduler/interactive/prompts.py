@@ -1,20 +1,15 @@
 """vars_prompt: values that the user enters when a play starts."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.text import Computed, Trusted, mark_trusted, may_be_evaluated, origin_of
 from pyplay.base.source.vault import Secret
 from pyplay.language.templating.omit import OMIT
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.scheduler.render import Renderer
-    from pyplay.tasks.contract.terminal import Terminal
+lazy from pyplay.scheduler.render import Renderer
+lazy from pyplay.tasks.contract.terminal import Terminal
 
 
 def ask(

@@ -1,13 +1,8 @@
 """--step: ask the user before each task whether to run it."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.base.diagnostics.errors import PyplayError
-
-if TYPE_CHECKING:
-    from pyplay.tasks.contract.terminal import Terminal
+lazy from pyplay.base.source.diagnostic_text import escape
+lazy from pyplay.tasks.contract.terminal import Terminal
 
 
 class QuitRun(PyplayError):  # noqa: N818  # a user request, not an error
@@ -29,8 +24,6 @@ class Stepper:
         """Whether to run the task `name`. Raises QuitRun on "quit" or if there is no answer."""
         if not self._active:
             return True
-        from pyplay.base.source.diagnostic_text import escape  # noqa: PLC0415  # few runs need it
-
         answer = self._terminal.ask(f"Perform task: {escape(name)} (N)o/(y)es/(c)ontinue/(q)uit: ", echo=True)
         if answer is None:
             raise QuitRun("the end of input at the --step prompt")

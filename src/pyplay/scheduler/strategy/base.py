@@ -4,29 +4,20 @@ It moves hosts to a task, announces the task, runs meta tasks, processes results
 decides which hosts run which task next.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping, Sequence
 
-from pyplay.language.playbook.model import Repeat, TaskKind
+from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.language.playbook.model import Block, Repeat, Task, TaskKind
 from pyplay.scheduler import meta
 from pyplay.scheduler.dispatcher import Dispatcher
 from pyplay.scheduler.includes import Includes
 from pyplay.scheduler.interactive.debugger import Debugger, DebuggerChoice, should_debug
 from pyplay.scheduler.results import Results
-from pyplay.scheduler.state import Phase
-from pyplay.tasks.contract.messages import Round
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.language.playbook.model import Block, Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.state import HostState
-    from pyplay.tasks.contract.executor import WorkerLost
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.scheduler.state import HostState, Phase
+from pyplay.tasks.contract.executor import WorkerLost
+from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.scheduler.batch import Batch
 
 
 class BaseStrategy(ABC):

@@ -4,22 +4,16 @@ There are `forks` slots, and a host needs one to run a task. `free` gives a slot
 `host_pinned` lets a host keep its slot until it finishes the play, so at most `forks` hosts are in progress.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.scheduler.interactive.debugger import DebuggerChoice
 from pyplay.scheduler.strategy.base import BaseStrategy
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.tasks.contract.executor import WorkerLost
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.executor import WorkerLost
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.scheduler.batch import Batch
 
 
 class Free(BaseStrategy):

@@ -5,9 +5,7 @@ on. Fences run as under the linear strategy. The tasks between two fences form a
 graph. Some stages must run one task at a time, for example under `--step` or `any_errors_fatal`.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -17,19 +15,15 @@ from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.graph.analysis import Analysis
 from pyplay.scheduler.graph.names import TaskNames
 from pyplay.scheduler.graph.profiles import Profiles, fence_of
+from pyplay.scheduler.graph.units import Unit
 from pyplay.scheduler.graph.variables import PlayVariables
 from pyplay.scheduler.graph_run.skipped_tasks import SkippedTasks, report_skipped
 from pyplay.scheduler.graph_run.stage_run import StageRun
 from pyplay.scheduler.graph_run.stages import advance_past, next_stage, units_after_new_facts
+from pyplay.scheduler.state import HostState
 from pyplay.scheduler.strategy.linear import Linear
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.graph.units import Unit
-    from pyplay.scheduler.state import HostState
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.scheduler.batch import Batch
 
 
 class GraphStrategy(Linear):

@@ -1,24 +1,18 @@
 """The linear strategy: no host starts a task until every active host has finished the previous one."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.scheduler.interactive.debugger import DebuggerChoice
+from pyplay.scheduler.state import HostState
 from pyplay.scheduler.strategy.base import BaseStrategy
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.state import HostState
-    from pyplay.tasks.contract.executor import WorkerLost
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.executor import WorkerLost
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.missed_hosts import check_condition
 
 
 class Linear(BaseStrategy):
@@ -94,8 +88,6 @@ class Linear(BaseStrategy):
             return
         result = self.results.take(task, result, self._sharers, shown=choice is not None)
         if result.skipped and task.when and len(self._represented) > 1:
-            from pyplay.scheduler.missed_hosts import check_condition  # noqa: PLC0415  # rarely needed
-
             check_condition(self.batch, task, list(dict.fromkeys((result.host, *self._represented))))
         if result.retried:
             for host in self._represented:

@@ -1,39 +1,29 @@
 """Look up a strategy by the name that a play or the settings give."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
+from pyplay.scheduler.strategy.base import BaseStrategy
 from pyplay.scheduler.strategy.linear import Debug, Linear
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.strategy.base import BaseStrategy
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.strategy.free import Free, HostPinned
+lazy from pyplay.scheduler.strategy.graph import GraphStrategy
 
 
 def _free(batch: Batch) -> BaseStrategy:
-    from pyplay.scheduler.strategy.free import Free  # noqa: PLC0415  # most plays are linear
-
     return Free(batch)
 
 
 def _host_pinned(batch: Batch) -> BaseStrategy:
-    from pyplay.scheduler.strategy.free import HostPinned  # noqa: PLC0415  # most plays are linear
-
     return HostPinned(batch)
 
 
 def _graph(batch: Batch) -> BaseStrategy:
-    from pyplay.scheduler.strategy.graph import GraphStrategy  # noqa: PLC0415  # most plays are linear
-
     return GraphStrategy(batch)
 
 

@@ -16,31 +16,22 @@ companion returns for one resource. Resources are built here as the JSON mapping
 validated like those.
 """
 
-from __future__ import annotations
-
 import hashlib
-from typing import TYPE_CHECKING, Any, Protocol
+from collections.abc import Awaitable, Iterator, Mapping, Sequence
+from typing import Any, Protocol
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ModuleOptions, Result, is_list
 from pyplay.ledger.resources.cloud import ById, texts_at, value_at
-from pyplay.ledger.resources.declarations import has_any_value
+from pyplay.ledger.resources.declarations import Declaration, has_any_value
 from pyplay.ledger.resources.entries import BadResourceError, resources_of
 from pyplay.ledger.resources.kept import PLACE
-from pyplay.ledger.resources.model import Attributes, Change
-from pyplay.state.calls.protocol import CANDIDATES, CERTAIN, IDS
+from pyplay.ledger.resources.model import Attributes, Change, Resource
+from pyplay.state.calls.protocol import CANDIDATES, CERTAIN, IDS, Finding
+lazy from pyplay.state.plan.model.steps import Call
 
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.ledger.resources.declarations import Declaration
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.calls.protocol import Finding
-    from pyplay.state.plan.model.steps import Call
-
-    _ResourceJson = dict[str, Any]
+type _ResourceJson = dict[str, Any]
 
 _MAX_COUNT = 1000  # the most new resources that a plan lists for one call
 

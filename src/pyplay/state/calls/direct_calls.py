@@ -11,16 +11,22 @@ from __future__ import annotations
 
 import copy
 import json
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.addresses import shown_address
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import AD_HOC, Diagnostic, Severity
-from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.base.source.shapes import JsonObject
+from pyplay.executor.zygote import Zygote
+from pyplay.language.inventory.model import LOCALHOST_NAMES, Host
+from pyplay.language.playbook.model import Play, Task
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.prefetch import with_documents
+from pyplay.run.console import Console
 from pyplay.run.opening import open_quietly
+from pyplay.run.project import Project
 from pyplay.run.runs import run_playbooks
 from pyplay.scheduler.context import Observer
 from pyplay.state.calls.direct_mode import (
@@ -33,22 +39,12 @@ from pyplay.state.calls.direct_mode import (
 )
 from pyplay.state.calls.routes import EXECUTOR
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
+from pyplay.tasks.contract.messages import HeldRound, TaskResult
 from pyplay.tasks.contract.values import variable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.executor.zygote import Zygote
-    from pyplay.language.inventory.model import Host
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.worker_session import WorkerSession
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.lockout.login_guard import LoginGuard
-    from pyplay.tasks.contract.messages import HeldRound, TaskResult
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.worker_session import WorkerSession
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.state.lockout.login_guard import LoginGuard
 
 _GROUP = "visited_by_pyplay"
 _ZONE = "pyplay_zone"

@@ -8,48 +8,40 @@ lead to another machine by now. So `DirectAccess` has the machine identified bef
 It also runs the lifecycle actions that the ledger has recorded for a removal (`act`).
 """
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, NoAnswer, RunnerError
 from pyplay.base.shortening import shorten
-from pyplay.base.source.shapes import JsonObject, Result, is_list
+from pyplay.base.source.shapes import JsonObject, Result, Variables, is_list
 from pyplay.base.source.text import Computed
 from pyplay.language.playbook.model import Task
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import bindings_of, is_reached, may_use
-from pyplay.ledger.model import ENVIRONMENT
+from pyplay.ledger.model import ENVIRONMENT, Claim, Key
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.calls.protocol import observing_call
 from pyplay.state.calls.routes import anchor_of, machine_identity_of
 from pyplay.state.plan.model.removals import OWNER
-from pyplay.tasks.context import RemoteRequest
+from pyplay.tasks.actions.base import Remote
+from pyplay.tasks.context import RemoteRequest, TaskContext
+from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.gate import Gate
+from pyplay.tasks.item_outcome import ItemOutcome
+from pyplay.tasks.item_run import ItemRun
 from pyplay.tasks.parts import ItemParts, RunAttempts
+from pyplay.tasks.remote import TaskRemote
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskHooks, TaskRun
 from pyplay.transport.connection.peer import HostKey, host_key_of
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Result, Variables
-    from pyplay.ledger.model import Claim, Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.tasks.actions.base import Remote
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.transport.shipping.client import RunnerClient
-    from pyplay.transport.shipping.module_call import ModuleCall
-    from pyplay.transport.shipping.result import CallResult
+from pyplay.transport.shipping.result import CallResult
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.transport.shipping.client import RunnerClient
+lazy from pyplay.transport.shipping.module_call import ModuleCall
 
 _MAX_REASON_LENGTH = 500
 _CALL_SECONDS = 1800

@@ -16,18 +16,19 @@ reports no resources.
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Iterable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from typing import Any, NamedTuple, cast
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, Result, ResultView, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import SENT_FILES
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadResourceError, mapping_of, resources_of
 from pyplay.ledger.resources.kept import PLACE
-from pyplay.ledger.resources.model import ResourceId
+from pyplay.ledger.resources.model import Resource, ResourceId
 from pyplay.remote.module_utils.readability import BARRIERS, is_public
 from pyplay.state.calls.protocol import (
     AS_APPROVED,
@@ -50,17 +51,13 @@ from pyplay.state.plan.model.compared import ignored_attributes
 from pyplay.state.plan.model.values import to_stored
 from pyplay.tasks.parts import PREFETCHED
 from pyplay.tasks.remote import TaskRemote
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
-    from pyplay.ledger.resources.declarations import Declaration, DesiredResources
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.steps import Call
-    from pyplay.tasks.actions.base import Remote
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.ledger.resources.declarations import Declaration, DesiredResources, declaration_of
+lazy from pyplay.state.calls.cloud_calls import CloudCall
+lazy from pyplay.state.plan.model.steps import Call
+lazy from pyplay.tasks.actions.base import Remote
+lazy from pyplay.tasks.ansible_core.remote import CONTENT
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.transport.shipping.build import BuiltModule
 
 JOB_STATUS = "async_status"
 _MAX_FILES = 100  # whose readability one call reports
@@ -191,8 +188,6 @@ async def examine(remote: Remote, name: str, args: ModuleOptions, terms: Terms, 
         return await _examine(remote, name, args, terms, **call_options)
 
     # The module's declaration says that a cloud gives its resources their ids. That takes several calls.
-    from pyplay.state.calls.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
-
     def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         options: dict[str, Any] = call_options if real else {"check_mode": True}
         return _examine(remote, name, args, Terms(identify=terms.identify), **options)
@@ -222,7 +217,6 @@ async def place_of(remote: Remote, name: str, args: ModuleOptions) -> str | None
     declaration = None if traits_of(name).name else cast("TaskRemote", remote).declaration(name)
     if declaration is None or not declaration.by_id or not declaration.by_id.get("place"):
         return None
-    from pyplay.state.calls.cloud_calls import CloudCall  # noqa: PLC0415  # few runs need it
 
     def send(name: str, args: ModuleOptions, *, real: bool = False) -> Awaitable[Finding]:
         return _examine(remote, name, args, Terms(), check_mode=not real)
@@ -242,8 +236,6 @@ async def _examine_handed_over(
     remote: TaskRemote, name: str, args: ModuleOptions, terms: Terms, **call_options: Any
 ) -> Finding:
     """Make a call through ansible-core, which reports no resources. So only a dry run is compared with the plan."""
-    from pyplay.tasks.ansible_core.remote import CONTENT  # noqa: PLC0415  # few tasks are handed over
-
     approved = terms.approved
     # `CONTENT` is the digest of a rendered template, which must be the same as in the plan.
     if approved is not None and approved.args.get(CONTENT) != args.get(CONTENT):
@@ -308,8 +300,6 @@ class Examiner:
         declaration = access.declarations.get(module.name)
         if declaration is None and "resource" in self._table:
             # imported late, because it loads YAML
-            from pyplay.ledger.resources.declarations import declaration_of  # noqa: PLC0415
-
             declaration = declaration_of(module.name, self._table["resource"])
         self._declaration = declaration
         desired = self._desired = None if declaration is None else declaration.desired_resources(self._args)

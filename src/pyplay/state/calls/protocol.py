@@ -6,18 +6,15 @@ answer. The host reads each kind of resource with a *survey*, a class in `remote
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import Result, is_list
 from pyplay.ledger.machines import digest_of
 from pyplay.remote.module_utils.resources.kinds import SURVEYS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.ledger.resources.model import Resource, ResourceId
+lazy from pyplay.ledger.resources.model import Resource, ResourceId
 
 EXAMINERS = "pyplay.remote.module_utils.examining."
 SURVEY_PACKAGE = "pyplay.remote.module_utils.resources."

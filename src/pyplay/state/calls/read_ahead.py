@@ -7,26 +7,21 @@ would send its call, and may then take an early answer instead. `tasks.lookahead
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from collections.abc import Sequence
+from typing import Any, NamedTuple, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import JsonObject, ModuleOptions
 from pyplay.state.calls.examine import Examiner, Terms
-from pyplay.tasks.lookahead.early_answers import EarlyCall, arguments_of, only_calls_modules
+from pyplay.tasks.lookahead.early_answers import EarlyAnswers, EarlyCall, Window, arguments_of, only_calls_modules
 from pyplay.tasks.lookahead.guard import is_ahead
-from pyplay.tasks.parts import PREFETCHED
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.lookahead.early_answers import EarlyAnswers, Window
-    from pyplay.tasks.parts import RemoteCall
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.transport.shipping.client import RunnerClient
-    from pyplay.transport.shipping.module_call import ModuleCall
-    from pyplay.transport.shipping.result import CallResult
-    from pyplay.transport.shipping.session import RunnerSession
+from pyplay.tasks.parts import PREFETCHED, RemoteCall
+from pyplay.tasks.remote import TaskRemote
+from pyplay.transport.shipping.module_call import ModuleCall
+from pyplay.transport.shipping.result import CallResult
+lazy from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.transport.shipping.client import RunnerClient
+lazy from pyplay.transport.shipping.session import RunnerSession
 
 
 class ExpectedCall(NamedTuple):

@@ -6,27 +6,23 @@ answered, in the form that `ledger.machines` compares with its records.
 A file that was written with `become_user: app` must be removed as `app`, too, even after its task is deleted.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from contextlib import suppress
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
+from pyplay.base.source.shapes import JsonObject
 from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.model import Task
+from pyplay.language.templating.scope import Scope
 from pyplay.language.variables.scope import VariableScope
 from pyplay.ledger.machines import LOCAL, binding_of, digest_of, route_anchor
-from pyplay.transport.connection.peer import way_digest
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.transport.connection.peer import Peer
+from pyplay.transport.connection.peer import Peer, way_digest
+lazy from pyplay.executor.cluster.zones import ZONE, zone_of
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.state.calls.secrecy import holds_secret
+lazy from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
 EXECUTOR = "pyplay_executor"
 """The key of the cluster's URL among the recorded connection variables of a machine."""
@@ -77,8 +73,6 @@ def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts,
     variables = _without_empty(variables)
     if variables == stored:
         return variables
-    from pyplay.state.calls.secrecy import holds_secret  # noqa: PLC0415
-
     return {name: value for name, value in variables.items() if not holds_secret(value, secrets)}
 
 
@@ -87,8 +81,6 @@ def cluster_variables(item: ItemRun, machine: str) -> dict[str, str]:
     executor = item.context.settings.executor
     if executor == "local" or machine in LOCALHOST_NAMES:
         return {}
-    from pyplay.executor.cluster.zones import ZONE, zone_of  # noqa: PLC0415  # only on a cluster
-
     zone = ""
     with suppress(KeyError):  # a delegate outside the inventory
         zone = zone_of(cast("Any", item.context.variables).host_templar(machine, item.play.basedir))

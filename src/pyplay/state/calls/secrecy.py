@@ -9,15 +9,14 @@ Arguments are therefore encrypted by default, with two exceptions:
 `protect_prompt_answers` adds what the user types at a private `vars_prompt` to the secrets that the run does know.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, is_list, is_map
 from pyplay.base.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.codec import portable_arguments
@@ -30,15 +29,10 @@ from pyplay.remote.module_utils.secret_names import may_hold_login
 from pyplay.report.old_text import layout_of
 from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.tasks.contract.values import variable
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Play
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.language.templating.templar import Templar
-    from pyplay.state.plan.model.steps import Call
+lazy from pyplay.language.playbook.model import Play
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.state.plan.model.steps import Call
 
 _DESCRIPTIVE_OPTIONS = frozenset({
     "path", "dest", "name", "pkg", "package", "state", "mode", "owner", "group", "groups", "user", "uid", "gid", "home",

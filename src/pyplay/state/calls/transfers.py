@@ -1,25 +1,20 @@
 """Ask rsync what a `synchronize` would send and delete. A plan and its apply both do, and compare the answers."""
 
-from __future__ import annotations
-
 import asyncio
 import re
+from collections.abc import Iterable
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.state.plan.model.snapshot import file_digest
 from pyplay.state.plan.model.steps import Transfer
 from pyplay.tasks.actions.registry import action_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.tasks.actions import synchronize
+lazy from pyplay.tasks.actions.base import ActionCall
 
 # Source: `--itemize-changes` in rsync(1). An item with blanks for its attributes is unchanged.
 _SENT = re.compile(r"^(?:[<>ch][fdLDS].{7,9}|\.[fdLDS]\S{7,9}) (.+)", re.MULTILINE)
@@ -33,8 +28,6 @@ def is_transfer(action: str) -> bool:
 
 async def dry_run(action: str, call: ActionCall) -> tuple[Result, Transfer]:
     """Return what `action` answers to `call`, which is in check mode, and what it lists. Raises ActionFailed."""
-    from pyplay.tasks.actions import synchronize  # noqa: PLC0415  # few playbooks use it
-
     args = {option: value for option, value in call.args.items() if option != "quiet"}
     answer = await action_of(action)(replace(call, args=args))
     source = str.__str__(await synchronize.source_on_controller(call))

@@ -6,21 +6,16 @@ The user's patterns select among four kinds of change: managed resources that ha
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.ledger.baselines import source_of
-from pyplay.state.inspection.findings import subject_of
+from pyplay.state.inspection.findings import Compared, Finding, subject_of
 from pyplay.state.inspection.watch_settings import matcher
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.ledger.kinds.host_record import CommandPath
-    from pyplay.state.inspection.causes import Upgrade
-    from pyplay.state.inspection.findings import Compared, Finding
-    from pyplay.state.inspection.run_times import Visit
+lazy from pyplay.ledger.kinds.host_record import CommandPath
+lazy from pyplay.state.inspection.causes import Upgrade
+lazy from pyplay.state.inspection.run_times import Visit
 
 
 @dataclass(slots=True)

@@ -8,17 +8,19 @@ A route says as which user a machine is scanned. Root sees more than a login use
 such as `user:bob` and `key:FILE#FINGERPRINT`.
 """
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.diagnostics.errors import PyplayError
-from pyplay.ledger.baselines import Header, OpenRun, crontab_paths, managed_fields
+from pyplay.base.source.shapes import JsonObject
+from pyplay.ledger.baselines import Header, Manifest, OpenRun, crontab_paths, managed_fields
 from pyplay.ledger.documents import update
+from pyplay.ledger.kinds.base import DocumentKind
 from pyplay.ledger.kinds.baseline import BASELINE, BASELINE_KINDS, baseline_of, header_of, storing
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.observed import OBSERVED
@@ -28,20 +30,11 @@ from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import in_groups, prefetched
 from pyplay.ledger.selection import Selection
 from pyplay.state.inspection.run_times import RunTimes
-from pyplay.state.inspection.scanning import Scan, Scanner, becomes_root, scanning_route
+from pyplay.state.inspection.scanning import Contents, Scan, Scanner, becomes_root, scanning_route
 from pyplay.state.inspection.watch_settings import unwatchable_paths, watches_system
+lazy from pyplay.ledger.store.sql import Ledger
 
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.baselines import Manifest
-    from pyplay.ledger.kinds.base import DocumentKind
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.inspection.scanning import Contents
-
-    Routes = Mapping[str, Sequence[JsonObject]]  # by machine
+type Routes = Mapping[str, Sequence[JsonObject]]  # by machine
 
 
 def headers_of(ledger: Ledger, machines: Iterable[str]) -> dict[str, Header | None]:

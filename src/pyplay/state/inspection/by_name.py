@@ -9,20 +9,15 @@ Every comparison with a host starts here. The callers differ only in the baselin
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Mapping
+from typing import Any, NamedTuple
 
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import JsonObject, is_list
+from pyplay.ledger.resources.model import Resource, ResourceId
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.calls.protocol import TREES, observing_call
-from pyplay.state.inspection.trees import tree_state
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.resources.model import Resource, ResourceId
-    from pyplay.state.inspection.trees import TreeState
-    from pyplay.tasks.actions.base import Remote
+from pyplay.state.inspection.trees import TreeState, tree_state
+lazy from pyplay.tasks.actions.base import Remote
 
 _MAX_PER_CALL = 10_000
 

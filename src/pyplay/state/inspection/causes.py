@@ -6,25 +6,19 @@ A change time tells only who touched a file last. So a finding passes as routine
 from __future__ import annotations
 
 import stat
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.ledger.baselines import ACCOUNT_FILES, source_of
 from pyplay.ledger.kinds.run import RUN
+from pyplay.ledger.model import LedgerEntry
 from pyplay.ledger.resources.model import ResourceId
-from pyplay.state.inspection.findings import subject_of
-from pyplay.state.inspection.run_times import Visit
+from pyplay.state.inspection.findings import Compared, Finding, subject_of
+from pyplay.state.inspection.run_times import RunTimes, Visit
 from pyplay.state.plan.render.access_lines import controls_access
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.inspection.findings import Compared, Finding
-    from pyplay.state.inspection.run_times import RunTimes
-    from pyplay.state.inspection.unmanaged import Change, Evidence, PackageRun
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.inspection.unmanaged import Change, Evidence, PackageRun
 
 _SESSION_GAP = 120  # seconds; apt and unattended-upgrades run dpkg many times for one upgrade
 

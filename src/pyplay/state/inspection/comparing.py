@@ -9,26 +9,29 @@ when the apply ended (`Reading.is_unmet`), that is no sign of drift.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Iterable
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply, conflict_of_stacks, groups_of
-from pyplay.ledger.model import Ownership, Unreadable
-from pyplay.ledger.readings import Reading, changed_files, expected_state, manifest_of, store_manifest, unread_paths
+from pyplay.ledger.model import LedgerEntry, Ownership, Transaction, Unreadable
+from pyplay.ledger.readings import (
+    Manifest,
+    Reading,
+    changed_files,
+    expected_state,
+    manifest_of,
+    store_manifest,
+    unread_paths,
+)
+from pyplay.ledger.resources.model import Attributes
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import join_names
 from pyplay.state.inspection.differences import Difference, Override
 from pyplay.state.inspection.prober import SECRET, NotProbed
 from pyplay.state.inspection.trees import top_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from pyplay.ledger.model import LedgerEntry, Transaction
-    from pyplay.ledger.readings import Manifest
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.inspection.machine_state import MachineState
+lazy from pyplay.state.inspection.machine_state import MachineState
 
 
 class Comparison(NamedTuple):

@@ -6,13 +6,11 @@ The first task would change that file again, but nothing has drifted. So the ent
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable
+from typing import NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.resources.model import Attributes
+lazy from pyplay.ledger.codec import RowCodec
+lazy from pyplay.ledger.resources.model import Attributes
 
 CONTENT, ATTRIBUTES, TIME, FILES = "content", "attributes", "time", "files"  # see the host's `Survey.differences`
 

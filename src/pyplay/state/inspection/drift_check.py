@@ -4,30 +4,33 @@
 ledger. If the user accepts the drift, what it finds is written to the ledger.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.shapes import JsonObject
+from pyplay.executor.zygote import Zygote
 from pyplay.ledger.baselines import crontab_paths
 from pyplay.ledger.drift import EXISTS
-from pyplay.ledger.kinds.host_record import Edit, edit_records, no_longer_rebuilt, read_records
+from pyplay.ledger.kinds.host_record import CommandPath, Edit, HostRecord, edit_records, no_longer_rebuilt, read_records
 from pyplay.ledger.kinds.observed import OBSERVED
-from pyplay.ledger.model import CONTROLLER, SECRET_TEXT, Transaction
+from pyplay.ledger.model import CONTROLLER, SECRET_TEXT, Key, LedgerEntry, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import GROUP_SIZE, each_scope, prefetched, with_blobs
 from pyplay.ledger.readings import manifest_digests
 from pyplay.ledger.selection import Entries, Selection
+from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.writer import Writer
+from pyplay.run.project import Project
 from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.state.inspection.acceptance import Acceptance
 from pyplay.state.inspection.baseline_update import BaselineUpdate, headers_of
-from pyplay.state.inspection.causes import PackageCauses, RegularRuns
+from pyplay.state.inspection.causes import PackageCauses, RegularRuns, Upgrade
 from pyplay.state.inspection.comparing import Comparison, compare, with_drift_accepted
 from pyplay.state.inspection.drift_report import MachineReport, document_of, masked
 from pyplay.state.inspection.finding_report import FindingReport
-from pyplay.state.inspection.findings import Compared, grouped, take_side_effects, without_declared
+from pyplay.state.inspection.findings import Compared, Finding, grouped, take_side_effects, without_declared
 from pyplay.state.inspection.machine_state import MachineState
 from pyplay.state.inspection.observed import observed_by_machine
 from pyplay.state.inspection.readers import DriftReaders
@@ -35,20 +38,8 @@ from pyplay.state.inspection.run_times import RunTimes
 from pyplay.state.inspection.scanning import Scanner, becomes_root, login_route
 from pyplay.state.inspection.state_reader import ComparedWith, StateReader, deciding_claim
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.executor.zygote import Zygote
-    from pyplay.ledger.kinds.host_record import CommandPath, HostRecord
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.inspection.causes import Upgrade
-    from pyplay.state.inspection.findings import Finding
-
-    IsGivenUp = Callable[[Ledger, LedgerEntry, bool], bool]
-    _Answers = Mapping[str, MachineState | DirectCallFailure]  # by machine
+type IsGivenUp = Callable[[Ledger, LedgerEntry, bool], bool]
+type _Answers = Mapping[str, MachineState | DirectCallFailure]  # by machine
 
 
 class DriftCheck:

@@ -1,12 +1,12 @@
 """Describe the results of a drift check, as the data that `pyplay drift --json` prints."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.config.settings import Settings
 from pyplay.ledger.drift import EXISTS
-from pyplay.ledger.model import CONTROLLER, Key
+from pyplay.ledger.model import CONTROLLER, Key, LedgerEntry
 from pyplay.ledger.readings import expected_state
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.ledger.shown import attributes_of
@@ -18,17 +18,11 @@ from pyplay.state.plan.model.removals import IS_PUBLIC
 from pyplay.state.plan.render.access_lines import job_outline, public_lines
 from pyplay.state.plan.render.host_names import host_groups
 from pyplay.state.plan.render.private_files import counted, has_public_changes
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.ledger.kinds.host_record import HostRecord
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.run.project import Project
-    from pyplay.state.inspection.comparing import Comparison
-    from pyplay.state.inspection.machine_state import MachineState
-    from pyplay.state.inspection.run_times import Visit
+lazy from pyplay.ledger.kinds.host_record import HostRecord
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.inspection.comparing import Comparison
+lazy from pyplay.state.inspection.machine_state import MachineState
+lazy from pyplay.state.inspection.run_times import Visit
 
 FORMAT_VERSION = 1
 

@@ -9,23 +9,19 @@ from __future__ import annotations
 
 import base64
 import hashlib
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
 
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import is_list, is_map
+from pyplay.language.templating.secrets import SecretTexts
 from pyplay.ledger.drift import contents_by_stack, text_blob
-from pyplay.ledger.model import SECRET_TEXT
+from pyplay.ledger.model import SECRET_TEXT, LedgerEntry
 from pyplay.state.calls.examine import Terms, examine
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.tasks.actions.base import Remote
+lazy from pyplay.ledger.claims import Report
+lazy from pyplay.ledger.codec import RowCodec
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.tasks.actions.base import Remote
 
 MAX_BYTES = 16 << 20
 """The most text that one task saves for a host, and that a check for drift reads from one."""

@@ -1,25 +1,19 @@
 """Describe unmanaged changes and upgrades, as `pyplay drift --json` prints them. Secret names are hidden."""
 
-from __future__ import annotations
-
 import posixpath
 import stat
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any
 
 from pyplay.ledger.baselines import source_of
 from pyplay.ledger.drift import EXISTS
+from pyplay.ledger.model import LedgerEntry
 from pyplay.report.shown import join_names
-from pyplay.state.inspection.findings import Attribute, subject_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from pyplay.ledger.kinds.observed import ObservedFile
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.state.inspection.causes import Upgrade
-    from pyplay.state.inspection.findings import Finding
-    from pyplay.state.inspection.unmanaged import Change
+from pyplay.state.inspection.findings import Attribute, Finding, subject_of
+lazy from pyplay.ledger.kinds.observed import ObservedFile
+lazy from pyplay.state.inspection.causes import Upgrade
+lazy from pyplay.state.inspection.unmanaged import Change
 
 _HIDDEN = "(secret)"
 _VERBS = {"created": "added", "deleted": "removed", "changed": "changed"}

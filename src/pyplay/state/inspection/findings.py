@@ -14,21 +14,18 @@ import posixpath
 import re
 import stat
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.ledger.baselines import managed_fields, source_of
 from pyplay.ledger.drift import EXISTS
+from pyplay.ledger.model import LedgerEntry
 from pyplay.ledger.resources.kinds import MEMBERSHIP
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.state.inspection.comparing import Comparison
-    from pyplay.state.inspection.run_times import Visit
-    from pyplay.state.inspection.unmanaged import Change
+lazy from pyplay.state.inspection.comparing import Comparison
+lazy from pyplay.state.inspection.run_times import Visit
+lazy from pyplay.state.inspection.unmanaged import Change
 
 _INIT_LINK = re.compile(r"/etc/(?:rc\.d/)?rc.\.d/[SK]\d+(.*)")  # as `/etc/rc2.d/S01nginx`; it captures `nginx`
 

@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.ledger.model import Key
+from pyplay.ledger.resources.model import Attributes
+from pyplay.state.inspection.scanning import Contents, Scan
 from pyplay.state.inspection.unmanaged import Evidence
-
-if TYPE_CHECKING:
-    from pyplay.ledger.kinds.host_record import CommandPath
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.state.inspection.differences import Difference
-    from pyplay.state.inspection.prober import NotProbed
-    from pyplay.state.inspection.scanning import Contents, Scan
-    from pyplay.state.inspection.trees import TreeState
+lazy from pyplay.ledger.kinds.host_record import CommandPath
+lazy from pyplay.state.inspection.differences import Difference
+lazy from pyplay.state.inspection.prober import NotProbed
+lazy from pyplay.state.inspection.trees import TreeState
 
 
 @dataclass(slots=True)

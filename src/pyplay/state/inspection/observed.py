@@ -1,8 +1,6 @@
 """Select and forget the files that changed while commands ran (`ledger.observed_files`)."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.machine import MACHINE
@@ -11,11 +9,7 @@ from pyplay.ledger.machines import bindings_of
 from pyplay.ledger.model import CONTROLLER, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import with_documents
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def observed_by_machine(ledger: Ledger, stack: str | None, hosts: Collection[str]) -> dict[str, list[ObservedFile]]:

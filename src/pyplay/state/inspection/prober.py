@@ -2,34 +2,29 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.location import project_directory
-from pyplay.ledger.model import SENT_FILES, Key
+from pyplay.ledger.model import SENT_FILES, Claim, Key, LedgerEntry
+from pyplay.ledger.resources.model import Resource, ResourceId
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.calls.protocol import DIFFERENCES
 from pyplay.state.inspection.by_name import Found, read_by_name
 from pyplay.state.inspection.differences import Difference
 from pyplay.tasks.predictions import LACKS
+lazy from pyplay.state.calls.direct_mode import DirectAccess
 
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import Resource, ResourceId
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.calls.direct_mode import DirectAccess
-
-    Probe = Mapping[ResourceId, Resource]  # the resources of a repeated call
-    _RecordedCalls = Sequence[tuple[Claim, ModuleOptions | None]]  # with the arguments, if they can be decrypted
+type Probe = Mapping[ResourceId, Resource]  # the resources of a repeated call
+type _RecordedCalls = Sequence[tuple[Claim, ModuleOptions | None]]  # with the arguments, if they can be decrypted
 
 
 class NotProbed(NamedTuple):

@@ -1,28 +1,22 @@
 """Build the `StateReader`s for an apply, a recovery and a drift check, and fetch their ledger rows in batches."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.kinds.baseline import BASELINE_KINDS
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.ledger.prefetch import argument_digests, in_groups, prefetched, with_documents
 from pyplay.ledger.readings import manifest_digests
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.selection import Entries, Fetched, Selection
+from pyplay.ledger.store.sql import Ledger
+from pyplay.state.inspection.machine_state import MachineState
 from pyplay.state.inspection.state_reader import ComparedWith, Request, StateReader, deciding_claim
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.calls.direct_mode import DirectAccess
-    from pyplay.state.inspection.machine_state import MachineState
+lazy from pyplay.state.calls.direct_mode import DirectAccess
 
 
 def digests_of_directories(entries: Iterable[LedgerEntry]) -> set[str]:

@@ -5,18 +5,19 @@ Such an entry is from a release before 0.8, from a regular run or from an interr
 For an entry with a reading, `Replayer.ignore_unmanaged` only drops the differences that its task would leave alone.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import EXISTS, conflict_of_stacks, drifted_attributes, is_put_back
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.readings import expected_state
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import ResourceId
+from pyplay.ledger.resources.model import Attributes, ResourceId
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.calls.protocol import IDS
 from pyplay.state.inspection.differences import ATTRIBUTES, CONTENT, FILES, Difference, Override
 from pyplay.state.inspection.prober import (
@@ -24,20 +25,13 @@ from pyplay.state.inspection.prober import (
     ONLY_A_PLAN,
     WOULD_CHANGE,
     NotProbed,
+    Prober,
     calls_to_repeat,
     may_change_without_drift,
     repair_in,
 )
 from pyplay.state.inspection.trees import tree_request
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.inspection.machine_state import MachineState
-    from pyplay.state.inspection.prober import Prober
+lazy from pyplay.state.inspection.machine_state import MachineState
 
 _REVERSED = "a later command in the playbook modified this resource, but the resource has changed since"
 

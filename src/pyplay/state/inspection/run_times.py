@@ -4,19 +4,17 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Collection, Iterator
 from contextlib import ExitStack, suppress
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
+lazy import sqlite3
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.state import state_directory
-
-if TYPE_CHECKING:
-    import sqlite3
-    from collections.abc import Collection, Iterator
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.ledger.baselines import OpenRun
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.history.sharing import reading_shared
+lazy from pyplay.ledger.baselines import OpenRun
 
 _RUNS = """
     SELECT run, id, kind, playbooks, user, began, ended FROM runs
@@ -54,8 +52,6 @@ class RunTimes(ExitStack):
 
     @cached_property
     def _database(self) -> sqlite3.Connection | None:
-        from pyplay.history.sharing import reading_shared  # noqa: PLC0415  # most commands ask nothing
-
         with suppress(AuthorError):
             return self.enter_context(reading_shared(state_directory(os.environ), self._settings, lambda _: None))[0]
         return None

@@ -11,33 +11,30 @@ import posixpath
 import stat
 import time
 import zlib
+from collections.abc import Generator, Iterable, Mapping, Sequence
 from contextlib import contextmanager
 from itertools import starmap
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from typing import Any, NamedTuple, cast
 
 import pyplay
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PyplayError, RunnerError
 from pyplay.base.shortening import shorten
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.baselines import ITEM, FileState, Manifest, source_of
 from pyplay.report.shown import join_names
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.calls.protocol import observing_call
 from pyplay.state.inspection.watch_settings import ignored_patterns, watches_system
 from pyplay.tasks.file_watch import FileWatch
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.state.calls.direct_mode import DirectAccess, DirectCall
-    from pyplay.tasks.actions.base import Remote
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.transport.shipping.build import BuiltModule
+from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.ledger.codec import RowCodec
+lazy from pyplay.state.calls.direct_mode import DirectAccess, DirectCall
+lazy from pyplay.tasks.actions.base import Remote
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.transport.shipping.build import BuiltModule
 
 _MAX_REPORT = 1 << 25  # bytes, after decompression
 _INVALID = "the host's list of files is invalid"

@@ -13,23 +13,27 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from enum import Enum, auto
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, PyplayError
 from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import JsonObject
 from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import NO_DIFF, changed_since_apply
 from pyplay.ledger.kinds.baseline import baseline_of
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import MachineRecord, is_proven, may_use
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.readings import manifest_of
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId, is_open_to_others
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.calls.examine import Terms, examine, is_world_readable, place_of
 from pyplay.state.calls.protocol import IDS
 from pyplay.state.inspection.by_name import read_by_name
@@ -47,23 +51,14 @@ from pyplay.state.inspection.prober import (
     repair_in,
 )
 from pyplay.state.inspection.replayer import Replayer
-from pyplay.state.inspection.scanning import login_route, scanning_route
+from pyplay.state.inspection.scanning import Scanner, login_route, scanning_route
 from pyplay.state.inspection.trees import tree_request
 from pyplay.state.inspection.unmanaged import find_changes
 from pyplay.state.plan.model.removals import IS_PUBLIC
 from pyplay.state.plan.render.access_lines import controls_access
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.kinds.host_record import CommandPath
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.calls.direct_mode import DirectAccess
-    from pyplay.state.inspection.scanning import Scanner
-    from pyplay.tasks.actions.base import Remote
-
+lazy from pyplay.ledger.kinds.host_record import CommandPath
+lazy from pyplay.state.calls.direct_mode import DirectAccess
+lazy from pyplay.tasks.actions.base import Remote
 
 _OTHER_MACHINE = NotProbed("the resource was recorded on a different machine")
 _UNREAD_TREE = NotProbed("its files cannot be read")

@@ -6,20 +6,15 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Sequence
+from typing import Any, NamedTuple
 
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_list, is_map
-from pyplay.ledger.readings import FILE_ATTRIBUTES
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim, Key
-    from pyplay.ledger.readings import FileState, Manifest
-    from pyplay.ledger.resources.model import Attributes
+from pyplay.base.source.shapes import ModuleOptions, is_list, is_map
+from pyplay.ledger.model import Claim, Key
+from pyplay.ledger.readings import FILE_ATTRIBUTES, FileState, Manifest
+from pyplay.ledger.resources.model import Attributes
 
 _MAX_TEXT = 256  # the longest value in a file's state
 _MAX_URL = 8192

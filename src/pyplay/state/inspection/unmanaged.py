@@ -11,18 +11,13 @@ import json
 import posixpath
 import stat
 import time
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
 
-from pyplay.ledger.baselines import source_of
-from pyplay.state.inspection.scanning import call_internal, decoding
+from pyplay.ledger.baselines import FileState, Manifest, source_of
+from pyplay.state.inspection.scanning import Contents, call_internal, decoding
 from pyplay.state.inspection.watch_settings import matcher
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from pyplay.ledger.baselines import FileState, Manifest
-    from pyplay.state.inspection.scanning import Contents
-    from pyplay.tasks.actions.base import Remote
+lazy from pyplay.tasks.actions.base import Remote
 
 _SUBJECT_KINDS = {"user": "user", "shadow": "user", "member": "user", "gshadow": "group"}
 """By the prefix of an item's name, the kind of account to which the item belongs."""

@@ -1,19 +1,12 @@
 """Interpret the settings `watched_directories` and `drift_ignore`, and say which of their entries cannot work."""
 
-from __future__ import annotations
-
 import posixpath
 import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from fnmatch import translate
-from typing import TYPE_CHECKING
 
-from pyplay.base.config.settings import WATCHED_BY_DEFAULT
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.ledger.baselines import Manifest
+from pyplay.base.config.settings import WATCHED_BY_DEFAULT, Settings
+lazy from pyplay.ledger.baselines import Manifest
 
 # Besides paths, a pattern may name an "item": an account, a key or a package, as in `user:bob`.
 _ITEM_KINDS = ("user:", "group:", "key:", "package:", "hold:")

@@ -2,26 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2 import TemplateSyntaxError, nodes
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Result, is_list, is_map
 from pyplay.base.source.syntax_trees import parse_expression
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.state.plan.model.conditions import truth_of
 from pyplay.tasks.contract import outcome
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.playbook.lifecycle.rules import Check
-    from pyplay.language.templating.templar import Templar
-
+lazy from pyplay.language.playbook.lifecycle.rules import Check
+lazy from pyplay.language.templating.templar import Templar
 
 _MAX_SHOWN_LENGTH = 200  # longer strings are shown only by their length
 

@@ -5,26 +5,21 @@ can trigger actions or replacements. No host is called. A digest of the value is
 and the outcome is a `Finding`, as for any other call: a result together with its resources.
 """
 
-from __future__ import annotations
-
 import hashlib
+from collections.abc import Iterable
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.action_table import DATA
 from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.codec import dumps
+from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.calls.examine import Finding
 from pyplay.state.plan.model.values import to_stored
 from pyplay.tasks.actions.base import ActionRefused
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
 
 
 def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool, is_recreated: bool) -> Finding:

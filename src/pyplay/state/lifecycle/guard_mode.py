@@ -6,27 +6,22 @@ without a plan. So each module call that may remove something is first checked b
 The ledger, and the code that reads it, are loaded only when a call may remove something.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from functools import partial
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import Result
+from pyplay.language.playbook.model import Task
 from pyplay.state.lifecycle.regular_mode import RegularMode
 from pyplay.state.recording.worker.claiming import may_destroy, may_manage
+from pyplay.tasks.actions.base import Remote
+from pyplay.tasks.context import RemoteRequest, TaskContext
 from pyplay.tasks.interception import InterceptedRemote
+from pyplay.tasks.parts import RemoteCall, SendCall
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.lifecycle.ledger_guard import LedgerGuard
-    from pyplay.tasks.actions.base import Remote
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.parts import RemoteCall, SendCall
+lazy from pyplay.state.lifecycle.ledger_guard import LedgerGuard
 
 
 class GuardMode(RunMode):
@@ -57,7 +52,5 @@ class GuardMode(RunMode):
         return cast("Remote", InterceptedRemote(context.remote(request), [guard]))
 
     def _guard_of(self, context: TaskContext) -> LedgerGuard:
-        from pyplay.state.lifecycle.ledger_guard import LedgerGuard  # noqa: PLC0415  # see the docstring
-
         self._guard = self._guard or LedgerGuard(context, self._playbooks)
         return self._guard

@@ -5,27 +5,21 @@ Modules know nothing of the rule, so `lifecycle.item_rules` first tries the call
 differ (`covers`), the call is skipped. Otherwise it is rewritten to change only the rest (`call_without`).
 """
 
-from __future__ import annotations
-
 import copy
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.lifecycle.rules import EVERYTHING, Rules, option_path
 from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.tasks.actions.base import ActionRefused
 from pyplay.tasks.actions.tables import builtin_table
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.ledger.resources.model import Resource
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.ledger.resources.model import Resource
 
 _FILE_OPTIONS = ("owner", "group", "mode", "attributes", "seuser", "serole", "setype", "selevel")
 # The attributes that a module leaves alone unless the task sets them.

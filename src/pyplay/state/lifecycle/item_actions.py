@@ -5,25 +5,19 @@ inside the item: the controller gets only the item's result. So the item must ca
 notified or recorded for the plan, and fails if the action does.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import Result, Variables
+from pyplay.language.playbook.lifecycle.rules import Trigger
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.lifecycle import triggers
 from pyplay.state.recording.worker.attachments import steps_of
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import ItemResult, TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import Result, Variables
-    from pyplay.language.playbook.lifecycle.rules import Trigger
-    from pyplay.language.templating.unknowns.value import Unknown
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
 
 
 class StopError(Exception):

@@ -15,21 +15,22 @@ The events in `action_trigger` are `create`, `update` and `destroy`. A `Finding`
 resources. `DATA` is the module `pyplay.builtin.data`, which calls no host (see `data_resource`).
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.shapes import ModuleOptions, Result, Variables
 from pyplay.language.playbook.action_table import DATA, traits_of
 from pyplay.language.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules
 from pyplay.language.templating.compiler.codegen import SELF
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.ledger.machines import may_use
-from pyplay.ledger.model import ON_DESTROY, WATCHES, Key, LedgerEntry
+from pyplay.ledger.model import ON_DESTROY, WATCHES, Claim, Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.state.calls.examine import JOB_STATUS, Finding, Terms, examine, find_unchanged
 from pyplay.state.lifecycle import ignore_changes, triggers
@@ -42,18 +43,10 @@ from pyplay.state.recording.worker.task_recorder import RecordedTask
 from pyplay.tasks.actions.base import NO_JOB_KEY, ActionRefused
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.keywords import flag
+from pyplay.tasks.parts import ItemParts, RemoteCall, RunAttempts, RunItem, SendCall
 from pyplay.tasks.run_mode import REGULAR_MODE, RunnableTask
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
-    from pyplay.language.templating.templar import Templar
-    from pyplay.ledger.model import Claim
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.parts import ItemParts, RemoteCall, RunAttempts, RunItem, SendCall
-    from pyplay.tasks.task_run import TaskRun
-
+from pyplay.tasks.task_run import TaskRun
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 # This asks a third-party module that replaces its resource to create the new one first.
 _CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}

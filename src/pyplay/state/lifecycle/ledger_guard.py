@@ -5,20 +5,21 @@ would remove. If the ledger cannot be read in time, the call is refused, since t
 remove nothing never wait for the ledger.
 """
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time
+from collections.abc import Sequence
 from concurrent.futures import Future
 from contextlib import closing
-from typing import TYPE_CHECKING
 
 from pyplay.base.blocking import refuse_ahead
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.ledger.location import Files, default_stack, ledger_key, ledger_location
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.store.sql import connect
 from pyplay.state.recording.worker.claiming import machine_behind
 from pyplay.state.recording.worker.protected_calls import check_unprotected
@@ -26,15 +27,8 @@ from pyplay.state.recording.worker.protection import RULE, Protections
 from pyplay.tasks.actions.base import ActionRefused
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.keywords import flag
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.parts import RemoteCall
+from pyplay.tasks.parts import RemoteCall
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext
 
 _TIMEOUT = 5.0  # seconds
 

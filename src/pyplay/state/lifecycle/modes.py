@@ -4,30 +4,22 @@ Only the workers need a mode's code, and importing it takes time. So the control
 zygote, and the import happens when the zygote calls it.
 """
 
-from __future__ import annotations
+from collections.abc import Sequence
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.run_mode import RunMode
+lazy from pyplay.state.lifecycle.guard_mode import GuardMode
+lazy from pyplay.state.lifecycle.regular_mode import RegularMode
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.task_reads import ReadLoggingMode
+lazy from pyplay.tasks.run_mode import RunMode
 
 
 def regular_mode(ledger_view: LedgerView | None = None) -> RunMode:
     """Return the mode of a run without a plan. With a ledger, it also logs what tasks read."""
-    from pyplay.state.lifecycle.regular_mode import RegularMode  # noqa: PLC0415  # see the docstring
-
     if ledger_view is None:
         return RegularMode()
-    from pyplay.state.recording.worker.task_reads import ReadLoggingMode  # noqa: PLC0415
-
     return ReadLoggingMode(RegularMode(ledger_view))
 
 
 def guard_mode(playbooks: Sequence[str]) -> RunMode:
     """Return the mode of a run that records nothing, but respects the ledger's `prevent_destroy`."""
-    from pyplay.state.lifecycle.guard_mode import GuardMode  # noqa: PLC0415  # see the docstring
-
     return GuardMode(playbooks)

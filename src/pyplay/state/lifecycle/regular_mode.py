@@ -4,18 +4,13 @@ A task is recorded only if it has a `lifecycle` keyword, or under the setting `l
 slow to import, so all other tasks run directly.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from pyplay.language.playbook.model import Task
+from pyplay.tasks.context import TaskContext
+from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.contract.messages import Round
+lazy from pyplay.state.lifecycle.item_rules import with_rules
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 
 class RegularMode(RunMode):
@@ -34,6 +29,4 @@ class RegularMode(RunMode):
         run = TaskRun(context, task, host, gate)
         if task.lifecycle is None and self._ledger_view is None:
             return run
-        from pyplay.state.lifecycle.item_rules import with_rules  # noqa: PLC0415  # see the docstring
-
         return with_rules(run, self._ledger_view)

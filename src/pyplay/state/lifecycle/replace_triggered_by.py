@@ -7,24 +7,22 @@ If the change is not certain, neither is the replacement, and the apply decides.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import DATA
 from pyplay.language.playbook.addresses import loop_key
 from pyplay.language.playbook.lifecycle.rules import TRIGGERED_BY, reference_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.scheduler.graph.references import triggering_tasks
 from pyplay.state.plan.model.replacements import Replacement, Watch
 from pyplay.state.recording.worker.claiming import may_manage
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.scheduler.graph.lineage import Lineage
-    from pyplay.state.recording.worker.rule_records import RuleRecords
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.scheduler.graph.lineage import Lineage
+lazy from pyplay.state.recording.worker.rule_records import RuleRecords
 
 
 class _FiredWatch(NamedTuple):

@@ -7,14 +7,18 @@ stored in the ledger, because their task may be deleted by then.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import PlaybookError
-from pyplay.base.source.shapes import Result, is_list
+from pyplay.base.source.shapes import Result, Variables, is_list
 from pyplay.base.source.text import Trusted, origin_of
 from pyplay.language.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger, check_recordable
+from pyplay.language.playbook.model import Play, Task
+from pyplay.language.templating.templar import Templar
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.calls.routes import anchor_of, route_of
 from pyplay.state.calls.secrecy import holds_secret
 from pyplay.state.plan.model.conditions import any_of
@@ -23,24 +27,16 @@ from pyplay.state.plan.model.values import to_stored
 from pyplay.state.recording.worker.attachments import Attachments, steps_of
 from pyplay.state.recording.worker.claiming import may_destroy
 from pyplay.state.recording.worker.protected_calls import check_unprotected
+from pyplay.tasks.actions.base import Remote
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.interception import intercepted
 from pyplay.tasks.keywords import delegate_of, environment_of, first_false, flag, timeout_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.templating.unknowns.value import Unknown
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.actions.base import Remote
-    from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables
-    from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.tasks.parts import RemoteCall, SendCall
-    from pyplay.tasks.run_mode import RunnableTask
+from pyplay.tasks.parts import RemoteCall, SendCall
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables
+lazy from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.tasks.run_mode import RunnableTask
 
 type TaskRunFactory = Callable[[TaskContext, Task, str], RunnableTask]
 """Returns the run of a trigger's action on a host. Its changes must not be recorded in the ledger."""

@@ -1,22 +1,17 @@
 """Tell the `LoginGuard` which machines the tasks of a run change, and which ones fail or go away."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Protocol, cast
+from typing import Protocol, cast
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.state.plan.model.traits import restarts
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.worker_session import WorkerSession
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.run.worker_session import WorkerSession
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class _Guard(Protocol):

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from enum import Enum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.shortening import shorten
 from pyplay.history.findings import LOGIN, Finding
 from pyplay.report.shown import join_names, one_line
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.tasks.login_check import LoginOutcome
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.tasks.login_check import LoginOutcome
 
 _MAX_REASON_LENGTH = 500
 _OTHER_WAY = "if this was unintended, log in as another user or at the machine's console"

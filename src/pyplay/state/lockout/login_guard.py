@@ -13,32 +13,28 @@ The `LoginGuard` works in these steps:
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, contextmanager, nullcontext
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
-from pyplay.run.runs import run_playbooks, start_workers
+from pyplay.base.source.shapes import ResultView
+from pyplay.executor.zygote import Zygote
+from pyplay.language.playbook.model import Play
+from pyplay.run.runs import Tracking, run_playbooks, start_workers
+from pyplay.scheduler.context import RunContext
 from pyplay.state.lockout.change_observer import ChangeObserver
 from pyplay.state.lockout.lockout_messages import Answer, FailedLogin, LockoutMessages
 from pyplay.state.plan.model.reversibility import tasks_with_undo
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.executor.zygote import Zygote
-    from pyplay.language.playbook.model import Play
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.runs import Tracking
-    from pyplay.run.worker_session import WorkerSession
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.tasks.contract.messages import HeldRound
-    from pyplay.tasks.login_check import LoginOutcome, Verdict
-    from pyplay.tasks.run_mode import RunMode
+from pyplay.tasks.contract.messages import HeldRound
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.run.worker_session import WorkerSession
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.plan.model.steps import Plan
+lazy from pyplay.tasks.login_check import LoginCheckMode, LoginOutcome, Verdict
+lazy from pyplay.tasks.run_mode import RunMode
 
 # The values of the option `--on-lockout`.
 ASK, UNDO, WARN, IGNORE = "ask", "undo", "warn", "ignore"
@@ -152,8 +148,6 @@ class LoginGuard(ExitStack):
         mode: RunMode | Callable[[], RunMode],
     ) -> WorkerSession:
         """Start workers that stay until the next `check`. The undo of a lockout reuses those that are connected."""
-        from pyplay.run.worker_session import WorkerSession  # noqa: PLC0415  # after the zygote has been forked
-
         run = next((run for run in self._runs if self.undoing and run.project.loader is project.loader), None)
         if run is None:
             run = WorkerSession(project, start_workers(project, console, playbooks, zygote, mode=mode))
@@ -188,8 +182,6 @@ class LoginGuard(ExitStack):
         This neither warns nor asks. A machine that refuses stays unchecked, so a later `check` tries it again and
         reports it. A machine that accepts the login counts as checked.
         """
-        from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
-
         by_verdict = self._try_logins({name: change for name, change in self._unchecked.items() if name in machines})
         # A machine that has refused before stays unchecked, so that `check` tells the user that it works again.
         for machine in by_verdict[Verdict.WORKS].keys() - self._known_to_refuse:
@@ -389,7 +381,6 @@ class LoginGuard(ExitStack):
 
     def _try_logins(self, changes: Mapping[str, _Change]) -> dict[Verdict, dict[str, LoginOutcome]]:
         """Log in to the machines of `changes`, and return their outcomes by verdict."""
-        from pyplay.tasks.login_check import LoginCheckMode, LoginOutcome, Verdict  # noqa: PLC0415  # it loads the workers' code
 
         def mode_for(change: _Change, machines: Sequence[str]) -> RunMode:
             # After an undo, test the run's original login, and not one that its tasks have switched to since.
@@ -417,8 +408,6 @@ class LoginGuard(ExitStack):
         """Log in to the machines of `changes`, report what fails, and return the outcomes of those that refuse."""
         if not changes:
             return {}
-        from pyplay.tasks.login_check import Verdict  # noqa: PLC0415  # it loads the workers' code
-
         by_verdict = self._try_logins(changes)
         working = by_verdict[Verdict.WORKS]
         refusing = by_verdict[Verdict.REFUSED]

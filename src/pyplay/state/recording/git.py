@@ -11,22 +11,19 @@ from __future__ import annotations
 
 import hashlib
 import os
+from collections.abc import Callable
 from contextlib import suppress
 from functools import cache, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Severity
 from pyplay.base.source.git import Repositories, git_revision, top_of
 from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.location import root_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 _CONFIGURATION = ("*.y*ml", *(f"{name}/**/*" for name in ("tasks", "vars", "defaults", "group_vars", "host_vars")))
 

@@ -8,12 +8,11 @@ if they differ.
 To *probe* a removal is to try it in check mode.
 """
 
-from __future__ import annotations
-
 import shlex
+from collections.abc import Collection, Generator, Iterator, Sequence
 from contextlib import contextmanager
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -23,20 +22,25 @@ from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.ledger.errors import ONLY_APPLY_RECORDS, LedgerError, StaleError
 from pyplay.ledger.kinds.host_record import read_records
 from pyplay.ledger.kinds.run import read_runs
+from pyplay.ledger.model import Claim, Key, LedgerEntry
+from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.store.trimming import trim
 from pyplay.report.shown import join_names, printable
+from pyplay.run.console import Console
 from pyplay.run.dependencies import analyses_of
+from pyplay.run.project import Project
 from pyplay.scheduler.graph.model import Reason
 from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
 from pyplay.state.inspection.observed import forget_observed
-from pyplay.state.lockout.login_guard import WARN
+from pyplay.state.lockout.login_guard import WARN, LoginGuard
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.recording.controller.last_declared import outdated_removals
 from pyplay.state.recording.controller.opening import check_stack, check_workspace
 from pyplay.state.recording.controller.rebuilt_hosts import forget_rebuilt
 from pyplay.state.recording.controller.rollout_recorder import latest_rollouts
 from pyplay.state.recording.worker.protection import RULE, check_removals, refuse
-from pyplay.state.removal.common.batches import Schedule, batch_notes, combined
+from pyplay.state.removal.common.batches import RemovalBatch, Schedule, batch_notes, combined
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.common.existing import ExistingResources, check_names
 from pyplay.state.removal.common.retention import PlannedResources, decide
@@ -62,17 +66,6 @@ from pyplay.state.removal.shared_steps import (
     report_unknown_outcomes,
     settle_applies,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterator, Sequence
-
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.lockout.login_guard import LoginGuard
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.state.removal.common.batches import RemovalBatch
 
 
 @contextmanager

@@ -5,24 +5,24 @@ removal with `--force`, made in check mode. The trial ensures that nothing is re
 no command is suggested which the host would refuse.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import closing
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.drift import groups_of
-from pyplay.ledger.model import Key, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.selection import Entries
 from pyplay.report.shown import join_names
+from pyplay.run.console import Console
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Basis, Plan
 from pyplay.state.recording.controller.opening import open_ledger
 from pyplay.state.removal.common.access import grants_access
 from pyplay.state.removal.common.batches import current_schedule
@@ -35,15 +35,8 @@ from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.orphans.evidence import Reason
 from pyplay.state.removal.orphans.memberships import membership_key
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Basis, Plan
-    from pyplay.state.removal.orphans.trace import Trace
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.orphans.trace import Trace
 
 _MAX_NAMED = 20
 _OUTSIDE_OF_PLAN = (Reason.UNDECIDED, Reason.LIMITED, Reason.NOT_REACHED, Reason.RUN_ONCE)

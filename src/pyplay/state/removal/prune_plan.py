@@ -7,19 +7,20 @@ The removals of a plan's replacements are added and probed here, too. `check_opt
 cannot work with.
 """
 
-from __future__ import annotations
-
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.kinds.run import read_runs
+from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.store.sql import Ledger
+from pyplay.run.console import Console
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
-from pyplay.state.plan.model.steps import HostStatus
+from pyplay.state.plan.model.steps import Basis, HostStatus, Plan
 from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.recording.controller.last_declared import LastDeclared
 from pyplay.state.recording.worker.protection import check_removals, refuse
@@ -32,18 +33,11 @@ from pyplay.state.removal.execute.probing_existing import probe_orphans
 from pyplay.state.removal.execute.remover import Remover
 from pyplay.state.removal.left_access import with_left_access
 from pyplay.state.removal.orphans.search import search_ledger
+from pyplay.state.removal.orphans.trace import Trace
 from pyplay.state.removal.remaining_files import notes_on, remaining_files, removed_from
 from pyplay.state.removal.rolling_prune import rolling_notes, with_rolling_plays
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Basis, Plan
-    from pyplay.state.removal.orphans.trace import Trace
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.replacements import replacing
 
 
 def restricting_option(project: Project) -> str:
@@ -114,8 +108,6 @@ def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -
     if not _may_replace(remover.project, plan):
         orphans, _ = _probe_removals(remover, orphans, replaced=())
         return replace(plan, orphans=orphans)
-    from pyplay.state.removal.replacements import replacing  # noqa: PLC0415  # few plans replace resources
-
     plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
     replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]
     # Keep the resources that are still in use under another inventory name of the same machine.

@@ -11,11 +11,17 @@ removals follow only if the handlers now succeed.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, cast
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from typing import cast
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.history.pending_work import ByHost
 from pyplay.ledger.kinds.run import RUN, amend
+from pyplay.ledger.model import Key, LedgerEntry
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.report.shown import join_names
+from pyplay.run.pending_work.tracker import PendingTracker
+from pyplay.scheduler.batch import Batch
 from pyplay.state.calls.direct_calls import OpenPlay
 from pyplay.state.inspection.observed import forget_files
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_machine, by_scope
@@ -33,19 +39,10 @@ from pyplay.state.removal.execute.removal_handlers import RemovalHandlers
 from pyplay.state.removal.execute.removal_work import RemovalWork
 from pyplay.state.removal.orphans.memberships import is_still_revoked
 from pyplay.state.removal.rolling_prune import reversible, with_pending
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-
-    from pyplay.history.pending_work import ByHost
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.ledger.resources.model import ResourceId
-    from pyplay.run.pending_work.tracker import PendingTracker
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.state.lockout.login_guard import LoginGuard
-    from pyplay.state.recording.controller.recorded_runs import Recording
-    from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.lockout.login_guard import LoginGuard
+lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.removal.execute.remover import Remover
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

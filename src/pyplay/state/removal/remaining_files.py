@@ -3,11 +3,9 @@
 Such a file may be a key, or a table that a handler has compiled from a file with passwords.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.ledger.kinds.host_record import read_records
@@ -16,17 +14,12 @@ from pyplay.ledger.model import Key
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.report.shown import join_names
 from pyplay.state.inspection.observed import observed_by_machine
-from pyplay.state.plan.model.removals import Disposition
+from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.orphans.loaded_tasks import LoadedTasks
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.plan.model.steps import Plan
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.plan.model.steps import Plan
 
 _MAX_LISTED = 20
 

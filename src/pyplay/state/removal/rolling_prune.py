@@ -5,24 +5,16 @@ Where that is safe, a host's orphans go in its own batch, just before the play r
 apply.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Iterator, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import Address
-from pyplay.state.plan.model.removals import by_machine
-from pyplay.state.plan.model.steps import CONTROLLER, Verdict
+from pyplay.state.plan.model.removals import Removal, by_machine
+from pyplay.state.plan.model.steps import CONTROLLER, Plan, Verdict
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.execute.notified_handlers import read_by_handlers
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
-
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.state.removal.orphans.trace import Trace
+lazy from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.removal.orphans.trace import Trace
 
 IN_USE_UNTIL_RESTART = ("user", "group", "mount")
 _MAY_RESTART = ("package", "service")

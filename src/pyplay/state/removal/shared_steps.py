@@ -4,23 +4,24 @@ Both work from the ledger, in the same steps: lock the hosts, choose the removal
 get approval, and carry them out. The locks are held throughout, so no apply comes between the preview and the removal.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Generator, Iterable, Sequence
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.kinds.intent import all_intents
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import busy_warning, running_elsewhere
-from pyplay.ledger.model import CONTROLLER
+from pyplay.ledger.model import CONTROLLER, Claim, LedgerEntry
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names
+from pyplay.run.project import Project
+from pyplay.scheduler.rollout import Rollout
 from pyplay.state.plan.model.removals import Orphans, Removal, by_scope
 from pyplay.state.plan.render.approval import is_approved
 from pyplay.state.plan.render.host_names import host_groups
@@ -36,16 +37,7 @@ from pyplay.state.removal.execute.removal_recorder import NOTHING
 from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.undo.remaining_changes import not_undone
 from pyplay.state.removal.undo.run_actions import has_reported_change
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Sequence
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.scheduler.rollout import Rollout
-    from pyplay.state.removal.execute.remover import Remover
-
+lazy from pyplay.state.removal.execute.remover import Remover
 
 DECLINED = 1
 """The exit code if the user does not approve."""

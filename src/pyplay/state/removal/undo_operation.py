@@ -9,18 +9,22 @@ A task "loads" a change if it acts on it, as a `command` with `when: rules is ch
 is pending again (see `RemovalWork`).
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.history.pending_work import task_key
 from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.kinds.run import RunRecord, amend, holders_of_running
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.moves import move_change
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import join_names
+from pyplay.run.console import Console
+from pyplay.run.project import Project
+from pyplay.scheduler.rollout import Rollout
 from pyplay.state.lockout.login_guard import LoginGuard
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal
 from pyplay.state.recording.controller.pending_work import loaded_tasks
@@ -68,18 +72,7 @@ from pyplay.state.removal.undo.run_selection import (
     unrecorded_after,
 )
 from pyplay.state.removal.undo.run_undo import RunUndo
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.scheduler.rollout import Rollout
-    from pyplay.scheduler.run import LoadedPlaybook
-
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 _MAY_STILL_FAIL = "Restoring a resource may still fail. If so, undo continues with the others."
 

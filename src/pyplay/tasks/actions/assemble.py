@@ -1,22 +1,17 @@
 """assemble: build one file from fragments on the controller or on the host."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import Result
 from pyplay.remote.module_utils.fragments import join
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content, read_bytes, search
 from pyplay.tasks.actions.options import boolean, text
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {
     "makes": ("dest",),

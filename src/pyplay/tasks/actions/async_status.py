@@ -3,16 +3,10 @@
 The job's directory comes from the variable `ansible_async_dir`, or else from the setting `async_dir`.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.language.templating.own_variables import read_option
 from pyplay.tasks.actions.normal import module_name
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
+lazy from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {"harmless": True, "makes": (), "waits": True}
 

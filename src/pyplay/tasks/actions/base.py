@@ -7,22 +7,18 @@ host, modules are run by a *Runner*: a small Python program that stays there whi
 
 from __future__ import annotations
 
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions, Process
-    from pyplay.transport.shipping.result import CallResult
-
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.source.shapes import ModuleOptions, Result
+lazy from pyplay.base.source.vault import VaultSecrets
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions, Process
+lazy from pyplay.transport.shipping.result import CallResult
 
 GROUP_KEY = "_ansible_group"
 """The result key with the group that `group_by` asks for. As in ansible-core, `add_group` shows it with dashes."""

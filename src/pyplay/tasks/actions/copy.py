@@ -1,28 +1,22 @@
 """copy: copy a file, a directory or a string to the host. Content is sent only if its checksum differs."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os
 from collections import deque
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import Result
 from pyplay.language.templating.secrets import HAS_SECRET_CONTENT
-from pyplay.tasks.actions.base import ActionFailed, ObservedRemote
+from pyplay.tasks.actions.base import ActionCall, ActionFailed, ObservedRemote
 from pyplay.tasks.actions.copy_batches import Batches, LocalPath, batches_of, contents_of
 from pyplay.tasks.actions.files import Content, preserved_mode, read_content, search, with_mode
 from pyplay.tasks.actions.options import boolean, text
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterable, Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {
     "local_file": ("src",),

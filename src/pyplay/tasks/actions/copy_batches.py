@@ -7,18 +7,15 @@ answers with a letter for each entry (see `put_entries` in the module). It leave
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any, NamedTuple
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.source import limits
+from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.actions.files import Content, preserved_mode, read_bytes, read_content
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.tasks.actions.base import ActionCall
-
-    Results = list[dict[str, Any] | None]  # None for an entry that needs a call of its own
+type Results = list[dict[str, Any] | None]  # None for an entry that needs a call of its own
 
 BATCH_ENTRIES = 500
 MAX_FILE_BYTES = 1 << 20

@@ -4,17 +4,13 @@ A host could report any text, so callers must check the value against a list of 
 may name an arbitrary module. `Trusted` marks text that the user wrote in a playbook or inventory.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.shapes import is_map
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.scope import MISSING
-
-if TYPE_CHECKING:
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.tasks.actions.base import ActionCall
 
 
 async def host_fact(call: ActionCall, name: str) -> str | None:

@@ -1,27 +1,21 @@
 """fetch: copy a file from the host to the controller. Content is sent only if its checksum differs."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import posixpath
 import tempfile
+from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, BinaryIO
+from typing import Any, BinaryIO
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.source import inputs
 from pyplay.base.source.paths import is_dir, is_file
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.base.source.shapes import Result
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options, text
 from pyplay.tasks.actions.tables import with_module_options
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {"writes_here": True, "makes": (), "reads": True, "touches": {"reads": ("src",)}}
 OPTIONS = {

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import Severity
@@ -11,10 +11,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.decoding import to_utf8
 from pyplay.base.source.pasted import HEAD_SIZE, late_vault_header
 from pyplay.language.templating.lookups.search import candidates, find_file
-from pyplay.tasks.actions.base import ActionFailed, ActionRefused
-
-if TYPE_CHECKING:
-    from pyplay.tasks.actions.base import ActionCall
+from pyplay.tasks.actions.base import ActionCall, ActionFailed, ActionRefused
 
 VAULT_HEADER = b"$ANSIBLE_VAULT;"
 _CHUNK_SIZE = 1 << 20

@@ -1,18 +1,13 @@
 """gather_facts: run the fact modules and merge their results."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.platforms import FACTS_MODULES
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import Result, is_map
 from pyplay.language.templating.own_variables import read_option
+from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.actions.options import boolean, strings
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {"bare": True, "harmless": True, "makes": (), "shown": "facts", "loads_variables": True}
 OPTIONS = {

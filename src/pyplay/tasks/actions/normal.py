@@ -1,16 +1,10 @@
 """The default action, used by most modules: run the module on the host with the task's arguments."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.base.source.prefixes import LEGACY_PREFIX
 from pyplay.language.playbook.action_table import traits_of
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.tasks.actions.base import ActionCall
 
 
 def module_name(task: Task) -> str:

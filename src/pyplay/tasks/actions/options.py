@@ -1,22 +1,16 @@
 """Validate and read the options of actions. Modules validate their own options on the host."""
 
-from __future__ import annotations
-
+from collections.abc import Collection, Mapping
 from copy import deepcopy
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source.booleans import read_boolean
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.actions.base import ActionRefused
 from pyplay.tasks.actions.spec import is_unset, names_in, options_in, validate_args
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions
-
+lazy from pyplay.base.source.shapes import ModuleOptions
 
 _PYTHON_TYPES: Mapping[object, type] = MappingProxyType({"raw": object, "str": str, "bool": bool, "int": int})
 """For each option type, the Python type of the values that need no conversion."""

@@ -1,18 +1,11 @@
 """package: manage packages with the host's package manager."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from pyplay.base.source.shapes import Result
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.own_variables import read_option
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.detect import host_fact
 from pyplay.tasks.actions.options import Options, text
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {
     "passes_async": True,

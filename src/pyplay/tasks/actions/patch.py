@@ -1,18 +1,12 @@
 """patch: send the patch file to the host, unless it is already there."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
 
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.files import read_content, search
 from pyplay.tasks.actions.normal import module_name
 from pyplay.tasks.actions.options import boolean
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {
     "collection": "ansible.posix",

@@ -1,15 +1,8 @@
 """raw: run a line in the host's shell, without needing Python there."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options, text
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {
     "text": "command",

@@ -1,21 +1,16 @@
 """reboot: restart the host, and wait until it has booted again."""
 
-from __future__ import annotations
-
 import asyncio
 import shlex
 import time
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options
 from pyplay.tasks.actions.reconnect import MIN_ATTEMPT_SECONDS, HostNotReadyError, wait_until
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {"terse_errors": True, "makes": (), "fence": True}
 OPTIONS = {

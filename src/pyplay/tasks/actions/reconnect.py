@@ -1,14 +1,9 @@
 """Retry until a host responds again. Used by the reboot and wait_for_connection actions."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING
+from collections.abc import Awaitable, Callable
 
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
 
 MIN_ATTEMPT_SECONDS = 5.0
 """The minimum time for one attempt, in seconds."""

@@ -1,23 +1,18 @@
 """Find the action for a module name. A module without an action of its own uses the one in `normal`."""
 
-from __future__ import annotations
-
+from collections.abc import Awaitable
 from functools import cache
 from importlib import import_module
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.actions.normal import run as run_module
 from pyplay.tasks.actions.spec import is_unset, null_warning
 from pyplay.tasks.actions.tables import builtin_table
 from pyplay.transport.shipping.reject_list import read_reject_list
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import Action, ActionCall
+lazy from pyplay.tasks.actions.base import Action, ActionCall
 
 
 @cache

@@ -4,21 +4,14 @@ rsync's remote shell is a script that only talks to two named pipes. A second sc
 the controller, joins those to its own streams. The first message is the command for the host, ended by a zero byte.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shlex
+from collections.abc import AsyncGenerator
 from contextlib import asynccontextmanager, closing
-from typing import TYPE_CHECKING
 
-from pyplay.tasks.actions.base import ActionFailed
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator
-
-    from pyplay.tasks.actions.base import Remote
-    from pyplay.transport.connection.base import Process
+from pyplay.tasks.actions.base import ActionFailed, Remote
+lazy from pyplay.transport.connection.base import Process
 
 _JOIN = r"""
 d=$(mktemp -d) || exit

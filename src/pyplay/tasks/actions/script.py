@@ -1,23 +1,17 @@
 """script: run a local script on the host, then remove it. The host needs no Python."""
 
-from __future__ import annotations
-
 import io
 import os
 import shlex
-from typing import TYPE_CHECKING
 
 from pyplay.base.source import inputs
 from pyplay.base.source.decoding import shebang_problem
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.files import read_bytes, search
 from pyplay.tasks.actions.options import Options, text
 from pyplay.transport.connection.base import DEFAULT_SHELL
 from pyplay.transport.connection.shells import for_each_place, quoted_path
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {
     "text": "command",

@@ -1,17 +1,11 @@
 """service: run the module for the host's service manager, such as systemd_service."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.source.shapes import Result
 from pyplay.base.source.text import Trusted
+from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.actions.detect import host_fact
 from pyplay.tasks.actions.options import text
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {
     "passes_async": True,

@@ -1,14 +1,7 @@
 """shell: run the command module, with the command line passed to a shell."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-from pyplay.tasks.actions.base import ActionFailed
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {
     "text": "command",

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Callable, Mapping
+from typing import Any, cast
 
 import pyplay.remote.module_utils.options as host_code
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions
+lazy from pyplay.base.source.shapes import ModuleOptions
 
 _host_side = cast("Any", host_code)  # code for hosts has no full types
 Fault = host_code.Fault

@@ -5,24 +5,24 @@ or with a password, over pyplay's own connection (see `rsync_bridge`). In this f
 how to reach the host: `host`, and optionally `user`, `port`, `key` and `ssh_args`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os
 import re
 import shlex
 import sys
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import closing, suppress
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.own_variables import read_option
 from pyplay.language.templating.scope import Stage
 from pyplay.language.variables.trust import resolve_tracking_data
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.files import search
 from pyplay.tasks.actions.normal import module_name
 from pyplay.tasks.actions.options import boolean, text
@@ -30,13 +30,9 @@ from pyplay.transport.connection.kinds import LOGIN_KINDS
 from pyplay.transport.connection.login.names import check_login
 from pyplay.transport.shipping.result import CallResult
 from pyplay.transport.shipping.search import builtin_directory
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.tasks.actions.rsync_bridge import open_bridge
+lazy from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.transport.connection.containers.connection import command_prefix_for
 
 TRAITS = {
     "collection": "ansible.posix",
@@ -153,8 +149,6 @@ async def _run_through_worker(
     call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
 ) -> dict[str, Any]:
     """Make rsync start its remote side over this worker's connection."""
-    from pyplay.tasks.actions.rsync_bridge import open_bridge  # noqa: PLC0415  # rarely needed
-
     module_args = _remote_args_with_become(args, {"host": connection.address}, become)
     async with open_bridge(call.remote, connection.shell_executable) as bridge:
         module_args["rsync_opts"] = [*(module_args.get("rsync_opts") or ()), *map(shlex.quote, bridge.options)]
@@ -169,8 +163,6 @@ async def _run_through_engine(
     call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
 ) -> dict[str, Any]:
     """Make rsync start its remote side in a container, pod or chroot."""
-    from pyplay.transport.connection.containers.connection import command_prefix_for  # noqa: PLC0415  # few hosts are reached that way
-
     if connection.plugin is not None:
         raise ActionFailed(f"rsync cannot run over the connection plugin {connection.kind}: use copy or fetch")
     prefix = command_prefix_for(connection)

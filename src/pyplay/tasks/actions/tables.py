@@ -14,9 +14,11 @@ from __future__ import annotations
 
 import ast
 import os
+from collections.abc import Mapping, Sequence
 from dataclasses import field
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import AuthorError
@@ -28,14 +30,8 @@ from pyplay.language.playbook.statements import STATEMENTS
 from pyplay.tasks.actions.normal import module_name
 from pyplay.tasks.actions.spec import names_in, options_in
 from pyplay.transport.shipping.module_text import LITERAL, find_options, find_style
-from pyplay.transport.shipping.search import builtin_directory
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from pathlib import Path
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.transport.shipping.search import ModuleFile, ModuleSearch
+from pyplay.transport.shipping.search import ModuleFile, ModuleSearch, builtin_directory
+lazy from pyplay.language.playbook.model import Task
 
 ACTIONS = ShortNames(lambda row: row.file)
 """The rows of the built-in actions, by short name."""

@@ -1,23 +1,18 @@
 """template: render a file on the controller and install it on the host."""
 
-from __future__ import annotations
-
 import os
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.shapes import Result
 from pyplay.language.templating.file_variables import RUN_DATE, file_variables
 from pyplay.language.templating.read_hook import report_clock
 from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.text_files import decode_template, has_markup
-from pyplay.tasks.actions.base import ActionFailed, ActionRefused
+from pyplay.tasks.actions.base import ActionCall, ActionFailed, ActionRefused
 from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content, read_bytes, search, with_mode
 from pyplay.tasks.actions.options import Options, boolean, text
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {
     "local_file": ("src",),

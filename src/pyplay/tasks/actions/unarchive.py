@@ -1,17 +1,12 @@
 """unarchive: send the archive to the host, unless it is already there or the host downloads it."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
 
+from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.actions.files import read_content, search
 from pyplay.tasks.actions.normal import module_name
 from pyplay.tasks.actions.options import boolean
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {
     "local_file": ("src",),

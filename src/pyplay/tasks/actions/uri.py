@@ -1,19 +1,13 @@
 """uri: send the files to upload to the host, unless they are already there."""
 
-from __future__ import annotations
+from collections.abc import Mapping
+from typing import Any, cast
 
-from typing import TYPE_CHECKING, Any, cast
-
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.files import read_content, search
 from pyplay.tasks.actions.normal import module_name
 from pyplay.tasks.actions.options import boolean
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {
     "confidential": ("headers",),

@@ -1,18 +1,12 @@
 """wait_for_connection: wait until modules can run on the host."""
 
-from __future__ import annotations
-
 import asyncio
 import time
-from typing import TYPE_CHECKING
 
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options
 from pyplay.tasks.actions.reconnect import HostNotReadyError, wait_until
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {"terse_errors": True, "makes": (), "waits": True}
 OPTIONS = {

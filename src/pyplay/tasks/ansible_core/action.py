@@ -3,14 +3,13 @@
 Templates are rendered here, since the variables and lookups are pyplay's. ansible-core then copies the result.
 """
 
-from __future__ import annotations
-
 import hashlib
 import shlex
 import tempfile
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import refuse_ahead, require_thread
 from pyplay.base.dataclass import replace
@@ -18,23 +17,16 @@ from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Result, is_list, is_map
 from pyplay.base.source.vault import HEAD_SIZE, is_vault_text
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.lookups.search import find_file
 from pyplay.tasks.actions import gather_facts, package, template
-from pyplay.tasks.actions.base import ActionFailed, ActionRefused
+from pyplay.tasks.actions.base import ActionCall, ActionFailed, ActionRefused
 from pyplay.tasks.actions.files import read_bytes, search, with_mode
-from pyplay.tasks.ansible_core.remote import CONTENT, DEFAULTS
+from pyplay.tasks.ansible_core.remote import CONTENT, DEFAULTS, CoreRemote
 from pyplay.tasks.ansible_core.sources import as_planned, copy_file
 from pyplay.tasks.hand_over import own_action
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.ansible_core.remote import CoreRemote
 
 _CHOSEN = {
     "gather_facts": ("setup",),

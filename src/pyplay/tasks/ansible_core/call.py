@@ -14,8 +14,6 @@ of its messages:
 | `R` | the result |
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import math
@@ -23,18 +21,15 @@ import os
 import signal
 import socket
 import sys
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import RunnerError
+lazy from pyplay.base.source.shapes import JsonObject
 
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from pyplay.base.source.shapes import JsonObject
-
-    Hear = Callable[[str, Any], Awaitable[JsonObject | None]]
-    """Takes the letter and the content of a message, and returns its answer if it has one."""
+type Hear = Callable[[str, Any], Awaitable[JsonObject | None]]
+"""Takes the letter and the content of a message, and returns its answer if it has one."""
 
 _MAX_LINE = 1 << 31
 _EXIT_SECONDS = 2

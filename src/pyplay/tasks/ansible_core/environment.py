@@ -1,21 +1,14 @@
 """The settings of ansible-core, beyond those that it finds in the same ansible.cfg and environment as pyplay."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
-from pyplay.base.config.setting import SettingKind
-from pyplay.base.config.settings import SETTINGS
+from pyplay.base.config.setting import Setting, SettingKind
+from pyplay.base.config.settings import SETTINGS, Settings
 from pyplay.base.source import inputs
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.config.setting import Setting
-    from pyplay.base.config.settings import Settings
-    from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.context import TaskContext
 
 PLAYBOOK = Path(__file__).with_name("playbook") / "serve.yml"
 _ONLY_EXECUTING = {

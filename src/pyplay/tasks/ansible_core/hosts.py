@@ -1,24 +1,18 @@
 """What lasts from one of a host's tasks to the next, since ansible-core's processes do not: its connections."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
+from collections.abc import Awaitable, Collection
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import RunnerError
 from pyplay.tasks.ansible_core.ssh import close_masters
 from pyplay.tasks.deadline import uncounted
-from pyplay.transport.shipping.call_status import CallState
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Collection
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.tasks.ansible_core.call import Hear
-    from pyplay.tasks.ansible_core.server import CoreServer
-    from pyplay.transport.shipping.call_status import CallStatus
+from pyplay.transport.shipping.call_status import CallState, CallStatus
+lazy from pyplay.base.source.shapes import JsonObject
+lazy from pyplay.tasks.ansible_core.call import Hear
+lazy from pyplay.tasks.ansible_core.server import CoreServer
 
 
 class CoreHost:

@@ -1,12 +1,9 @@
 """Find the `ansible-playbook` that the user has named, or a fitting one on PATH."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.diagnostics.errors import OptionsError
@@ -15,10 +12,7 @@ from pyplay.base.source.reads import data_as_option_error
 from pyplay.base.source.text import origin_of
 from pyplay.language.collections.ansible_package import is_pyplay, programs_on_path
 from pyplay.language.variables.trust import resolve_tracking_data
-from pyplay.tasks.hosts.option_sources import PROGRAM
-
-if TYPE_CHECKING:
-    from pyplay.tasks.hosts.option_sources import OptionSources
+from pyplay.tasks.hosts.option_sources import PROGRAM, OptionSources
 
 OLDEST = (2, 16)
 """The oldest ansible-core that can be used, and the last that runs modules on Python 2."""

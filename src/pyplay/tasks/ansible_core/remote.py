@@ -1,16 +1,15 @@
 """Send a call to ansible-core, and take its result as that of any module: a host may have chosen all of it."""
 
-from __future__ import annotations
-
 import json
 import re
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from pathlib import Path
+from typing import Any, cast
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 from pyplay.base.shortening import shorten
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result, is_map
 from pyplay.tasks.actions.gather_facts import GATHERED_FACT
 from pyplay.tasks.ansible_core.environment import passed_on
 from pyplay.tasks.ansible_core.hosts import CoreHost, CoreHosts
@@ -19,19 +18,13 @@ from pyplay.tasks.ansible_core.server import CoreServer
 from pyplay.tasks.call_results import check_facts, parse_answer
 from pyplay.tasks.call_secrets import learn_from_arguments, learn_from_result
 from pyplay.tasks.deadline import uncounted
-from pyplay.tasks.hand_over import own_action
+from pyplay.tasks.hand_over import Choice, own_action
 from pyplay.transport.shipping.call_status import CallStatus
 from pyplay.transport.shipping.quota import cost_of
 from pyplay.transport.shipping.result import CallResult
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.destination_resolver import DestinationResolver
-    from pyplay.tasks.hand_over import Choice
-    from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext
+lazy from pyplay.tasks.destination_resolver import DestinationResolver
+lazy from pyplay.tasks.hosts.access import HostAccess
 
 CONTENT = "_content"
 """The pseudo-argument with the digest of a rendered template, by which an apply compares it with its plan."""

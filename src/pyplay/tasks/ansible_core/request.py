@@ -4,41 +4,34 @@ ansible-core renders nothing of this. In place of a variable's template it gets 
 when a plugin needs it. So a lookup runs only if it would under ansible-core, and with pyplay's rules for host data.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.base.source import inputs
 from pyplay.base.source.reads import check_user_written, is_credential
+from pyplay.base.source.shapes import JsonObject, ModuleOptions
 from pyplay.base.source.text import may_be_evaluated, origin_of
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.action_table import ANY_FACTS, traits_of
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.own_variables import for_variable, read_option
 from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.templar import Templar
 from pyplay.language.variables.magic import MAGIC
 from pyplay.tasks.ansible_core.environment import secret_settings
 from pyplay.tasks.ansible_core.ssh import keepalive_arguments
 from pyplay.tasks.hand_over import own_action
-from pyplay.tasks.hosts.option_sources import check_program, first
+from pyplay.tasks.hosts.option_sources import OptionSources, check_program, first
 from pyplay.tasks.module_arguments import for_json
 from pyplay.transport.shipping.fact_rules import FactRule, named_facts
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.hosts.option_sources import OptionSources
-    from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext
+lazy from pyplay.transport.connection.base import ConnectionOptions
 
 _KEYWORDS = (
     "become",

@@ -5,8 +5,6 @@ connect. The server greets each with its version and process id. For each task, 
 When the last worker has left, even by a kill, and the last task has ended, the server removes the directory.
 """
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import hashlib
@@ -20,20 +18,16 @@ import stat
 import subprocess
 import tempfile
 import threading
+from collections.abc import Callable, Mapping
 from contextlib import ExitStack, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import RunnerError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.source.shapes import JsonObject
 from pyplay.tasks.ansible_core.call import CoreCall
 from pyplay.tasks.ansible_core.environment import PLAYBOOK, READ_AT_START, switched_off
 from pyplay.tasks.ansible_core.programs import NEWEST, OLDEST
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import JsonObject
 
 _MAX_REASON = 2000
 _FIT_FOR_SOCKETS = re.compile(r"[\w/.-]{1,48}", re.ASCII)  # their paths have about 100 bytes, and ssh expands `%`

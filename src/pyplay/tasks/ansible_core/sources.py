@@ -4,8 +4,6 @@ Nothing here knows how an action treats links. They stay links with the same tex
 same place relative to them. So any action finds what it would find in a regular run.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

@@ -1,20 +1,14 @@
 """What pyplay does about the `ssh` that ansible-core runs: it limits a host's silence, and ends the shared logins."""
 
-from __future__ import annotations
-
 import asyncio
 import struct
 from contextlib import suppress
 from functools import cache
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from pyplay.transport.connection.login.config import SshConfigError, SshConfigs
 from pyplay.transport.connection.login.target import plan_login
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.base import ConnectionOptions
 
 _CONFIGS = SshConfigs()
 _HELLO = struct.pack("!3I", 8, 1, 4)

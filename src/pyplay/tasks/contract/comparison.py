@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source.shapes import ResultView, is_list
 from pyplay.tasks.contract.messages import Round
-
-if TYPE_CHECKING:
-    from pyplay.ledger.resources.model import ResourceId
+lazy from pyplay.ledger.resources.model import ResourceId
 
 COMPARISON = "comparison"
 """The key of the result that holds the `Comparison`."""

@@ -7,22 +7,19 @@ In the controller, `scheduler.announcer` creates the events and passes them to a
 from __future__ import annotations
 
 import errno
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
 from time import time
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.shapes import JsonObject, ModuleOptions
 from pyplay.language.playbook.addresses import loop_key
+lazy from pyplay.tasks.contract.executor import StopState
+lazy from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, TaskResult
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.tasks.contract.executor import StopState
-    from pyplay.tasks.contract.messages import Activity, ItemResult, JobReport, TaskResult
-
-    Prepare = Callable[[Any], Any]
+type Prepare = Callable[[Any], Any]
 
 CENSORED_ITEM = "(censored due to no_log)"
 

@@ -2,24 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Literal, Protocol
+from collections.abc import Iterable, Sequence
+from typing import Literal, Protocol
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.contract.messages import (
-        Activity,
-        ItemResult,
-        JobReport,
-        LoopStart,
-        OutputLines,
-        Round,
-        TaskResult,
-    )
+lazy from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.tasks.contract.messages import (
+    Activity,
+    ItemResult,
+    JobReport,
+    LoopStart,
+    OutputLines,
+    Round,
+    TaskResult,
+)
 
 
 @dataclass(frozen=True, slots=True)

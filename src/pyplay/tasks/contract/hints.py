@@ -1,16 +1,12 @@
 """Hints for fixing a failed task. They are shown below the result, and `register` does not store them."""
 
-from __future__ import annotations
-
 import re
 import sys
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import Result, ResultView
+lazy from pyplay.base.diagnostics.libraries import install_advice
+lazy from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.base.source.shapes import Result, ResultView
 
 HINT = "_ansible_hint"
 """The key of a result that holds its hint."""
@@ -55,8 +51,6 @@ def add_library_hint(result: Result) -> None:
     """If a module has failed for lack of a library on the controller, add a hint to `result` (in place)."""
     message = str(result.get("msg")) if result.get("failed") else ""
     if match := re.search(_MISSING_LIBRARY, message):
-        from pyplay.base.diagnostics.libraries import install_advice  # noqa: PLC0415  # only after a failure
-
         other = "" if f" Python {sys.executable}." in message else f", and set {_OWN_PYTHON} for this host"
         result[HINT] = install_advice(match[1]) + other
 

@@ -6,15 +6,10 @@ and writing them to the ledger, nothing records what the hosts have changed. Suc
 Blocking the signals would not do, since any other thread would then take them for the main thread.
 """
 
-from __future__ import annotations
-
 import signal
 import threading
+from collections.abc import Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
 
 
 class _Uninterrupted(threading.local):

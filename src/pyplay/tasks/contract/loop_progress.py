@@ -6,22 +6,18 @@ in the list as it is evaluated now.
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, cast
+from typing import cast
+lazy import json
+lazy from hashlib import blake2s
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.tasks.contract.messages import ItemResult
+lazy from pyplay.tasks.contract.messages import ItemResult
 
 
 def digest(item: object) -> str:
     """Return a digest of a loop item's value. The order of a mapping's keys does not count."""
-    import json  # noqa: PLC0415  # the controller needs these only to resume
-    from hashlib import blake2s  # noqa: PLC0415
-
     try:
         text = json.dumps(item, sort_keys=True, default=_as_json)
     except TypeError, ValueError, RecursionError:  # keys of several types, for example

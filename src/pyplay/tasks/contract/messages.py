@@ -10,12 +10,10 @@ from __future__ import annotations
 
 from dataclasses import field
 from enum import Enum
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal
 
 from pyplay.base.dataclass import dataclass, replace
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import JsonObject, ResultView
+lazy from pyplay.base.source.shapes import JsonObject, ResultView
 
 
 @dataclass(frozen=True, slots=True)

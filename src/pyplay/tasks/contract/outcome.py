@@ -3,14 +3,9 @@
 The keys and their meanings match Ansible's registered results.
 """
 
-from __future__ import annotations
+from collections.abc import Sequence
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import Result, ResultView
+lazy from pyplay.base.source.shapes import Result, ResultView
 
 NO_TRACEBACK = "(traceback unavailable)"
 

@@ -1,17 +1,13 @@
 """The controller's terminal, for `pause` and other prompts."""
 
-from __future__ import annotations
-
 import os
 import select
 import sys
 import termios
 import time
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Protocol
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
+from typing import Protocol
 
 _INTERRUPT, _ABORT, _CONTINUE = "\x03", "a", "c"
 _END_OF_INPUT = "\x04"

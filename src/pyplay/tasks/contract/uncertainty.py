@@ -7,13 +7,10 @@ tasks or variables that could not be predicted.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from pyplay.base.dataclass import dataclass
 from pyplay.tasks.contract.messages import Round
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 MAY_NOT_CHANGE = "_ansible_may_not_change"
 """A key in the predicted result of a task, present only if the result is partly unknown.

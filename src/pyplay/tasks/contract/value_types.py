@@ -12,21 +12,18 @@ from __future__ import annotations
 
 import binascii
 import datetime as dt
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from types import NoneType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted, Verbatim
 from pyplay.base.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
 from pyplay.language.templating.secrecy.short import SecretPair
 from pyplay.language.templating.secrets import DerivedWord, SecretWord
 from pyplay.language.templating.vault_values import DecryptedText
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.base.diagnostics.model import Origin
 
 JSON_SCALARS = frozenset({str, int, float, bool, NoneType})
 

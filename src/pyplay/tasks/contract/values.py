@@ -1,29 +1,22 @@
 """Convert rendered keyword values, and turn playbook errors into task results. Scheduler and workers both use these."""
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from contextlib import suppress
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.deprecated import removal_version
 from pyplay.base.diagnostics.errors import AuthorError, PlaybookError
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.text import origin_of
 from pyplay.language.templating.own_variables import read_option
 from pyplay.remote.module_utils.core_version import COMPAT_NOTE
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.hints import REPORTED_ONCE, hint_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.diagnostics.model import Diagnostic, Origin
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.templating.templar import Templar
-
+lazy from pyplay.base.source.shapes import Result
+lazy from pyplay.language.templating.templar import Templar
 
 KEYWORD_ERROR_PREFIX = "Error processing keyword '{}':"
 """The prefix of the error message for a keyword. Users' scripts match on this text."""

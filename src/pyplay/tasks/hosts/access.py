@@ -4,33 +4,34 @@ A *Runner* is the small Python program that stays on a host while it is connecte
 imported and created on first use, because some runs never contact a host.
 """
 
-from __future__ import annotations
-
+from collections.abc import AsyncGenerator, Awaitable, Callable, Collection
 from contextlib import asynccontextmanager
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import Any, Protocol, cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.tasks.hosts.open_calls import OpenCalls
 from pyplay.tasks.hosts.silence import SilenceWatch
 from pyplay.tasks.hosts.visits import Visits
 from pyplay.transport.connection.kinds import LOGIN_KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator, Awaitable, Callable, Collection
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.ledger.resources.declarations import Declarations
-    from pyplay.tasks.actions.base import Prompter
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.tasks.hosts.connections import Connections, Transport
-    from pyplay.tasks.hosts.fresh_logins import FreshLogins
-    from pyplay.transport.connection.base import CommandConnection, Connection
-    from pyplay.transport.shipping.build import ModuleBuilder
-    from pyplay.transport.shipping.client import RunnerClient
-    from pyplay.transport.shipping.fact_rules import FactRule
-    from pyplay.transport.shipping.search import ModuleSearch
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.ledger.resources.declarations import Declarations
+lazy from pyplay.tasks.actions.base import Prompter
+lazy from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.tasks.hosts.connections import Connections, Transport
+lazy from pyplay.tasks.hosts.fresh_logins import FreshLogins
+lazy from pyplay.tasks.hosts.host_keys import host_key_asker
+lazy from pyplay.tasks.hosts.passphrases import passphrase_asker
+lazy from pyplay.transport.connection.base import CommandConnection, Connection
+lazy from pyplay.transport.connection.login_trace import LoginTrace
+lazy from pyplay.transport.connection.open import Connector
+lazy from pyplay.transport.shipping.build import ModuleBuilder
+lazy from pyplay.transport.shipping.client import START_TIMEOUT, RunnerClient
+lazy from pyplay.transport.shipping.fact_rules import FactRule
+lazy from pyplay.transport.shipping.search import ModuleSearch
+lazy from pyplay.transport.shipping.session import LIMITS
+lazy from pyplay.transport.shipping.single_calls import SingleCallClient
 
 
 class Sessions(Protocol):
@@ -83,15 +84,11 @@ class HostAccess:
     @cached_property
     def builder(self) -> ModuleBuilder:
         """The module builder."""
-        from pyplay.transport.shipping.build import ModuleBuilder  # noqa: PLC0415  # imported on first use
-
         return ModuleBuilder(self._search)
 
     @cached_property
     def declarations(self) -> Declarations:
         """The declarations of which resources third-party modules manage. Raises PlaybookError if they are invalid."""
-        from pyplay.ledger.resources.declarations import Declarations  # noqa: PLC0415  # only plans and applies need it
-
         return Declarations.load(self._search.playbook_directories)
 
     @property
@@ -104,8 +101,6 @@ class HostAccess:
     @cached_property
     def fresh_logins(self) -> FreshLogins:
         """The connections of tasks that expect a login of their own."""
-        from pyplay.tasks.hosts.fresh_logins import FreshLogins  # noqa: PLC0415  # imported on first use
-
         return FreshLogins(self.connections)
 
     @asynccontextmanager
@@ -128,15 +123,8 @@ class HostAccess:
             self.connections.take_over(earlier._connections)
 
     def _create_connections(self) -> Connections:
-        from pyplay.tasks.hosts.connections import Connections  # noqa: PLC0415
-        from pyplay.tasks.hosts.host_keys import host_key_asker  # noqa: PLC0415
-        from pyplay.tasks.hosts.passphrases import passphrase_asker  # noqa: PLC0415
-        from pyplay.transport.connection.open import Connector  # noqa: PLC0415  # imported on first use
-
         trace = None
         if self._verbosity >= 3:
-            from pyplay.transport.connection.login_trace import LoginTrace  # noqa: PLC0415
-
             trace = LoginTrace(self.warn, protocol=self._verbosity >= 4)
         connector = (self._transport or Connector)(
             ask_host_key=self._unwatched(host_key_asker(self._prompter)),
@@ -147,8 +135,6 @@ class HostAccess:
         return Connections(connector, self._start_runner, self._watch)
 
     async def _start_runner(self, connection: Connection, destination: Destination) -> RunnerClient:
-        from pyplay.transport.shipping.client import START_TIMEOUT  # noqa: PLC0415  # imported on first use
-
         limit = (destination.become and destination.become.timeout) or START_TIMEOUT
         with self._watch.waiting(destination.connection.host, limit=limit):
             return await start_runner(connection, destination, share=self._settings.share_process)
@@ -207,13 +193,8 @@ async def start_runner(connection: Connection, destination: Destination, *, shar
     If `share` is set, small built-in modules share one process on the host (see `RunnerClient.start`).
     Raises BecomeError, RunnerError, HostUnreachable.
     """
-    from pyplay.transport.shipping.client import RunnerClient  # noqa: PLC0415  # imported on first use
-    from pyplay.transport.shipping.session import LIMITS  # noqa: PLC0415
-
     options, client = destination.connection, RunnerClient
     if options.plugin is not None and not cast("CommandConnection", connection).keeps_processes(destination.become):
-        from pyplay.transport.shipping.single_calls import SingleCallClient  # noqa: PLC0415  # only for plugins
-
         client = SingleCallClient
     return await client.start(
         connection,

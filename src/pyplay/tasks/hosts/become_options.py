@@ -1,21 +1,16 @@
 """Resolve a task's become options from variables, keywords, command-line options and settings."""
 
-from __future__ import annotations
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
+from pyplay.base.config.settings import Settings
 from pyplay.base.source.prefixes import short_name
+from pyplay.language.playbook.model import Task
 from pyplay.tasks.contract.values import number, truth
-from pyplay.tasks.hosts.option_sources import first, secret, text, texts
+from pyplay.tasks.hosts.option_sources import OptionSources, first, secret, text, texts
 from pyplay.transport.connection.base import BecomeOptions
 from pyplay.transport.connection.kinds import BECOME_METHODS
 from pyplay.transport.connection.login.names import check_no_option
-
-if TYPE_CHECKING:
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.hosts.option_sources import OptionSources
+lazy from pyplay.base.config.options import RunOptions
 
 
 def may_have_unknown_become(task: Task, options: RunOptions, settings: Settings) -> bool:

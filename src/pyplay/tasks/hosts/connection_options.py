@@ -18,15 +18,19 @@ from __future__ import annotations
 import os
 import pwd
 import shlex
+from collections.abc import Callable
 from dataclasses import field
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.source import inputs
 from pyplay.base.source.reads import is_data
 from pyplay.base.source.text import origin_of
+from pyplay.language.playbook.model import Task
+from pyplay.language.templating.templar import Templar
 from pyplay.tasks.contract.values import number, truth
 from pyplay.tasks.hosts.become_options import method_name, read_become
 from pyplay.tasks.hosts.container_settings import EngineSettings
@@ -40,23 +44,18 @@ from pyplay.tasks.hosts.option_sources import (
     text,
     texts,
 )
-from pyplay.transport.connection.base import DEFAULT_SHELL, ConnectionOptions
+from pyplay.transport.connection.base import DEFAULT_SHELL, BecomeOptions, ConnectionOptions
 from pyplay.transport.connection.become.start import method_of
 from pyplay.transport.connection.kinds import BECOME_METHODS, DEVICE_KINDS, KINDS, LOGIN_KINDS, SSH_ALIASES
 from pyplay.transport.connection.login.names import check_login
 from pyplay.transport.connection.shells import shell_family
 from pyplay.transport.shipping.interpreter import CANDIDATES, is_candidate
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.hosts.ssh_aliases import SshAlias
-    from pyplay.transport.connection.base import BecomeOptions
-
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.tasks.hosts.container_options import engine_name, read_engine
+lazy from pyplay.tasks.hosts.ssh_aliases import SshAlias
+lazy from pyplay.transport.connection.containers.registry import ENGINES
+lazy from pyplay.transport.connection.login.arguments import parse_arguments
+lazy from pyplay.transport.connection.login.config import SshConfigError
 
 _INTERPRETER = "ansible_python_interpreter"
 _AUTO = frozenset({"auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
@@ -192,8 +191,6 @@ class OptionReader:
         configured = self._connection_name()
         kind = KINDS.get(str(configured))
         if alias := SSH_ALIASES.get(str(configured)):
-            from pyplay.tasks.hosts.ssh_aliases import SshAlias  # noqa: PLC0415  # few hosts use one
-
             self._alias = SshAlias(alias, self.sources, self._engines)
         self.is_uncacheable = bool(alias) or kind is None
         shell = str(self.sources.variable("ansible_shell_executable") or self._settings.executable or DEFAULT_SHELL)
@@ -261,9 +258,6 @@ class OptionReader:
 
         Raises OptionsError if no connection has that name.
         """
-        from pyplay.tasks.hosts.container_options import engine_name, read_engine  # noqa: PLC0415  # most runs use only ssh and local
-        from pyplay.transport.connection.containers.registry import ENGINES  # noqa: PLC0415
-
         self._is_device = str(configured) in DEVICE_KINDS
         is_users = not (self._is_device and "." in str(configured))  # a plugin of the user's may have the short name
         if self._plugins is not None and is_users and str(configured) not in ENGINES:
@@ -340,8 +334,6 @@ def login_user(connection: ConnectionOptions) -> str | None:
         return inputs.on_controller(_own_user)
     if connection.kind in ("ssh", "openssh") or connection.user is not None or connection.plugin is not None:
         return connection.user
-    from pyplay.transport.connection.containers.registry import ENGINES  # noqa: PLC0415  # most runs use only ssh and local
-
     return ENGINES[connection.kind].default_user
 
 
@@ -379,9 +371,6 @@ def read_start_options(sources: OptionSources, connection: ConnectionOptions) ->
 @lru_cache(256)
 def _shares_connections(ssh_args: str) -> bool:
     """Whether these arguments make ssh keep its connection for the next command."""
-    from pyplay.transport.connection.login.arguments import parse_arguments  # noqa: PLC0415  # only for SSH
-    from pyplay.transport.connection.login.config import SshConfigError  # noqa: PLC0415
-
     try:
         settings = parse_arguments(ssh_args, "ssh_args").settings
     except SshConfigError:  # the login reports it

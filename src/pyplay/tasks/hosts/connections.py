@@ -14,25 +14,18 @@ Concurrent logins are limited (see `login_limiter`), and a login that timed out 
 become is cached instead of being retried for each task, because repeating a wrong password may lock the account.
 """
 
-from __future__ import annotations
-
 import asyncio
-from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Protocol, cast
+from collections.abc import Awaitable, Callable, Iterable
+from typing import Protocol, cast
 
 from pyplay.base.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.tasks.hosts.login_limiter import LoginLimiter
 from pyplay.tasks.hosts.silence import SilenceWatch
+from pyplay.transport.connection.base import CommandConnection, Connection, ConnectionOptions
 from pyplay.transport.connection.become.start import NotStarted
 from pyplay.transport.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.transport.connection.base import CommandConnection, Connection, ConnectionOptions
-    from pyplay.transport.shipping.client import RunnerClient
-
+lazy from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.transport.shipping.client import START_TIMEOUT, RunnerClient
 
 _SPARE_SECONDS = 5.0  # for the Runners of a spare connection to answer. After that, a new login is the better bet
 
@@ -116,8 +109,6 @@ class Connections:
 
     async def log_in(self, destination: Destination, owner: str) -> None:
         """Log in, become the user of `destination` and start its Python, but no Runner. Raises as `runner` does."""
-        from pyplay.transport.shipping.client import START_TIMEOUT, RunnerClient  # noqa: PLC0415  # slow to load
-
         options, become = destination.connection, destination.become
 
         async def attempt() -> None:

@@ -3,31 +3,24 @@
 An *engine* is the program behind such a connection, such as docker or kubectl (see `transport.connection.containers`).
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.config.setting import SettingKind
+from pyplay.base.config.setting import Setting, SettingKind
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.base.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.base.source.reads import SetBy, who_may_set
 from pyplay.base.source.text import origin_of
 from pyplay.language.collections.homes import home_hint
 from pyplay.tasks.contract.values import number, truth
-from pyplay.tasks.hosts.option_sources import text
+from pyplay.tasks.hosts.option_sources import OptionSources, text
 from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.containers.registry import ALL_ENGINES, ENGINES
 from pyplay.transport.connection.kinds import DEVICE_KINDS
 from pyplay.transport.connection.login.names import check_no_option
-
-if TYPE_CHECKING:
-    from pyplay.base.config.setting import Setting
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.tasks.hosts.container_settings import EngineSettings
-    from pyplay.tasks.hosts.option_sources import OptionSources
+lazy from pyplay.tasks.hosts.container_settings import EngineSettings
 
 _NON_ENGINE_KINDS = ("ssh", "openssh", "local")
 

@@ -1,17 +1,12 @@
 """The settings of container engines and libssh, read from the environment and ansible.cfg on first use."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping, Sequence
+from typing import Any
 
+from pyplay.base.config.setting import Setting
 from pyplay.base.config.settings_load import read_settings
 from pyplay.base.source import inputs
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.config.setting import Setting
 
 
 class EngineSettings:

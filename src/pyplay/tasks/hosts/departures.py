@@ -4,18 +4,11 @@ Unlike Ansible, pyplay keeps a process (the Runner) on the host between tasks. W
 cannot be removed or given a new uid or home. The file system of its working directory cannot be unmounted either.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from pyplay.language.playbook.action_table import traits_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import ModuleOptions
-
+lazy from pyplay.base.source.shapes import ModuleOptions
 
 _USER_COMMANDS = re.compile(r"\b(userdel|deluser|usermod|killall|pkill|loginctl|pw)\b")
 _UNMOUNT_COMMANDS = re.compile(r"\b(umount|fuser)\b")

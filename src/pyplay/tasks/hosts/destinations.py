@@ -5,21 +5,16 @@ of the unrendered connection variables and keywords, so entries never need to be
 template, the destination is resolved every time.
 """
 
-from __future__ import annotations
-
+from collections.abc import Hashable
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.text import Computed, Trusted
 from pyplay.language.playbook.keywords import DESTINATION
 from pyplay.language.templating.atoms import ATOMS
 from pyplay.language.templating.syntax import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Hashable
-
-    from pyplay.tasks.hosts.connection_options import Destination, OptionReader
-    from pyplay.tasks.hosts.option_sources import OptionSources
+lazy from pyplay.tasks.hosts.connection_options import Destination, OptionReader
+lazy from pyplay.tasks.hosts.option_sources import OptionSources
 
 _keywords = attrgetter(*(row.field for row in DESTINATION))
 _MAX_CACHE_SIZE = 20_000

@@ -5,24 +5,17 @@ connection of its own, and sees what earlier tasks did to those. pyplay keeps th
 and looks after each call that may have changed the host.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter, defaultdict
+from collections.abc import AsyncGenerator
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.transport.connection.base import DEFAULT_SHELL
+from pyplay.transport.connection.base import DEFAULT_SHELL, Connection, ConnectionOptions
 from pyplay.transport.connection.become.start import NotStarted, start_program
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.hosts.connections import Connections
-    from pyplay.transport.connection.base import Connection, ConnectionOptions
+lazy from pyplay.base.source.shapes import Result
+lazy from pyplay.tasks.hosts.connections import Connections
 
 _MARKER = "PYPLAY-LOGIN"
 _READ_AT_LOGIN = (

@@ -1,14 +1,9 @@
 """Ask the user whether to trust an unknown host key, as ssh does."""
 
-from __future__ import annotations
+from collections.abc import Awaitable, Callable
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from pyplay.tasks.actions.base import Prompter
-    from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
+lazy from pyplay.tasks.actions.base import Prompter
+lazy from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
 
 
 def host_key_asker(prompter: Prompter) -> Callable[[HostKeyQuestion], Awaitable[bool]] | None:

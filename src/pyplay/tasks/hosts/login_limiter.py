@@ -13,13 +13,10 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
+from collections.abc import AsyncGenerator
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator
 
 MIN_WINDOW = 2
 """The initial and minimum window size, in hosts."""

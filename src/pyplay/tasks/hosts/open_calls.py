@@ -4,22 +4,15 @@ A call is *open* from just before it is sent until its item has taken the answer
 therefore have finished on the host and still be open.
 """
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Awaitable, Collection, Generator, Sequence
 from contextlib import contextmanager, nullcontext, suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import HostUnreachable, PyplayError
-from pyplay.tasks.contract.executor import StoppedTask
+from pyplay.tasks.contract.executor import StoppedTask, StopState
 from pyplay.transport.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.transport.shipping.result import parse_result
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Collection, Generator, Sequence
-
-    from pyplay.tasks.contract.executor import StopState
-    from pyplay.tasks.hosts.silence import SilenceWatch
+lazy from pyplay.tasks.hosts.silence import SilenceWatch
 
 TaskKey = tuple[str, int]  # host and task id
 

@@ -6,31 +6,28 @@ options and become options.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import Any, Protocol, cast
 
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source.reads import is_data
 from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.own_variables import for_option
-from pyplay.language.templating.scope import MISSING, unwrapped
+from pyplay.language.templating.scope import MISSING, Scope, unwrapped
 from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.templar import Templar
 from pyplay.language.variables.scope import VariableScope
 from pyplay.language.variables.trust import resolve_tracking_data
 from pyplay.tasks.contract.values import variable
 from pyplay.transport.connection.kinds import BECOME_METHODS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.transport.shipping.interpreter import is_candidate
 
 _BECOME_OPTIONS = ("exe", "flags", "pass", "password", "user")
 
@@ -129,8 +126,6 @@ def check_program(name: str, templar: Templar, value: Any, kind: str, host: str)
     raw = templar.scope.get(name)
     if not is_data(raw) and not (kind == "local" and is_template(raw) and resolve_tracking_data(raw, templar)[1]):
         return
-    from pyplay.transport.shipping.interpreter import is_candidate  # noqa: PLC0415  # rarely needed
-
     if kind == "local" and host not in LOCALHOST_NAMES and is_data(raw):
         raise OptionsError.of(
             "data-as-option", f"{name} names a program on the controller, but its value came from a result",

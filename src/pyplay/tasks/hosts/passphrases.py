@@ -1,13 +1,8 @@
 """Ask the user for the passphrase of a private key, as ssh does."""
 
-from __future__ import annotations
+from collections.abc import Awaitable, Callable
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from pyplay.tasks.actions.base import Prompter
+lazy from pyplay.tasks.actions.base import Prompter
 
 
 def passphrase_asker(prompter: Prompter) -> Callable[[str, int], Awaitable[str | None]] | None:

@@ -9,18 +9,13 @@ from __future__ import annotations
 import asyncio
 import math
 import time
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 from weakref import WeakValueDictionary
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.transport.shipping.call_status import CallState
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from pyplay.transport.shipping.call_status import CallStatus, Stoppable
+from pyplay.transport.shipping.call_status import CallState, CallStatus, Stoppable
 
 WARN_AFTER = 15
 """The seconds of silence after which the user is told."""

@@ -1,17 +1,12 @@
 """The options of the connections `paramiko` and `libssh`, for whose hosts pyplay uses its own SSH client."""
 
-from __future__ import annotations
-
 import shlex
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.config.setting import SettingKind
+from pyplay.base.config.setting import Setting, SettingKind
 from pyplay.transport.connection.containers.base import option
-
-if TYPE_CHECKING:
-    from pyplay.base.config.setting import Setting
-    from pyplay.tasks.hosts.container_settings import EngineSettings
-    from pyplay.tasks.hosts.option_sources import OptionSources
+lazy from pyplay.tasks.hosts.container_settings import EngineSettings
+lazy from pyplay.tasks.hosts.option_sources import OptionSources
 
 _SSH_FLAGS = {
     "proxy_command": "-oProxyCommand=",

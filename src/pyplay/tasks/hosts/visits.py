@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Mapping
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping
-
-    from pyplay.base.diagnostics.errors import PyplayError
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.context import RemoteRequest
-    from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.base.diagnostics.errors import PyplayError
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.tasks.context import RemoteRequest
+lazy from pyplay.tasks.hosts.connection_options import Destination
 
 
 @dataclass(slots=True)

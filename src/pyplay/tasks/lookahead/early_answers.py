@@ -18,28 +18,23 @@ import asyncio
 import json
 import time
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Awaitable
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import portable_arguments
-from pyplay.transport.shipping.module_call import EARLY_PIPELINE, CallHeld, RunnerStale
+from pyplay.transport.shipping.module_call import EARLY_PIPELINE, CallHeld, ModuleCall, RunnerStale
 from pyplay.transport.shipping.quota import Quota
-from pyplay.transport.shipping.result import parse_result
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable
-
-    from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.read_hook import Call
-    from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.transport.shipping.build import BuiltModule
-    from pyplay.transport.shipping.module_call import ModuleCall
-    from pyplay.transport.shipping.result import CallResult
-    from pyplay.transport.shipping.session import RunnerSession
+from pyplay.transport.shipping.result import CallResult, parse_result
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.language.templating.read_hook import Call
+lazy from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.transport.shipping.session import RunnerSession
 
 MAX_WINDOW = 32
 """The most calls that are sent ahead to one host."""

@@ -5,20 +5,15 @@ read in such code raises `NotAhead`. The item is then discarded. It is evaluated
 previous one has finished.
 """
 
-from __future__ import annotations
-
 import os
+from collections.abc import Container, Coroutine, Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import AHEAD, NotAhead, refuse_ahead
+from pyplay.language.templating.scope import Scope
 from pyplay.language.variables.read_watch import ALL_NAMES, watched
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Coroutine, Generator
-
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.templar import Templar
 
 TIMESTAMP_LAG_NS = 50_000_000
 """Nanoseconds by which a file's timestamp may lag behind the clock."""

@@ -18,29 +18,26 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
+from collections.abc import Iterator
 from contextlib import aclosing
 from itertools import count
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import NotAhead
+from pyplay.base.config.settings import Settings
 from pyplay.base.dataclass import dataclass
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.keywords import TASK_FIELDS
+from pyplay.language.playbook.model import Task
+from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.lookahead.guard import is_ahead, with_guarded_names
 from pyplay.tasks.lookahead.pipelines import CallPosition, Pipeline
 from pyplay.tasks.loop_state import LoopState
-from pyplay.tasks.loops import has_loop
+from pyplay.tasks.loops import Loop, has_loop
 from pyplay.tasks.projections import reads_own_result
 from pyplay.tasks.task_run import Outcomes, TaskGate, TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.tasks.loops import Loop
+lazy from pyplay.tasks.parallel.items import ParallelLoop
 
 WINDOW = 16
 """The maximum number of items in flight. It hides a 20 ms round trip without buffering much content."""
@@ -102,8 +99,6 @@ class LoopGate(TaskGate):
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
         """Run the items of `loop` at once if it asks for that, or else ahead where that is allowed and worthwhile."""
         if loop.parallel > 1:
-            from pyplay.tasks.parallel.items import ParallelLoop  # noqa: PLC0415  # few loops ask for it
-
             return ParallelLoop(run, loop).outcomes()
         settings = self._settings
         if settings.send_ahead and len(loop.items) > _SHORT_LOOP_SIZE and may_send_items_ahead(run.task, settings):

@@ -1,24 +1,17 @@
 """Log in to a host before its batch of a plan begins. `state.predict.controller.early_logins` chooses the hosts."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.base.blocking import BlockingLookup, NotAhead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.source import inputs
-from pyplay.tasks.context import RemoteRequest
+from pyplay.language.playbook.model import Task
+from pyplay.tasks.context import RemoteRequest, TaskContext
 from pyplay.tasks.destination_resolver import DestinationResolver
 from pyplay.tasks.hosts.destinations import Destinations
 from pyplay.tasks.lookahead.guard import running_ahead
 from pyplay.tasks.task_run import NO_GATE
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.tasks.hosts.connection_options import Destination
 
 
 def log_in_early(context: TaskContext, access: HostAccess, task: Task, host: str) -> None:

@@ -8,11 +8,10 @@ A *stamp* is the ctime, size and inode of a local file, which show whether the f
 process on the host that runs the calls.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
-from typing import TYPE_CHECKING, Any
+from collections.abc import Awaitable, Callable
+from typing import Any
 
 from pyplay.base.blocking import NotAhead
 from pyplay.base.diagnostics.errors import PyplayError
@@ -20,19 +19,14 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.lookahead.guard import file_stamp, is_ahead, set_ahead
 from pyplay.transport.connection.kinds import LOCAL_KINDS
-from pyplay.transport.shipping.module_call import CallHeld, PipelinePlace, RunnerStale
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
-    from pyplay.tasks.hosts.connection_options import Destination
-    from pyplay.transport.shipping.build import BuiltModule
-    from pyplay.transport.shipping.client import RunnerClient
-    from pyplay.transport.shipping.module_call import ModuleCall
-    from pyplay.transport.shipping.result import CallResult
-    from pyplay.transport.shipping.session import RunnerSession
+from pyplay.transport.shipping.module_call import CallHeld, ModuleCall, PipelinePlace, RunnerStale
+lazy from pyplay.base.source.shapes import ModuleOptions
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.tasks.hosts.connection_options import Destination
+lazy from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.transport.shipping.client import RunnerClient
+lazy from pyplay.transport.shipping.result import CallResult
+lazy from pyplay.transport.shipping.session import RunnerSession
 
 
 class Pipeline:

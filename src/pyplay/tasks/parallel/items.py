@@ -8,24 +8,25 @@ Package managers, accounts and edits of one file take turns, in the order of the
 before the run. Here the arguments are rendered, so they are known.
 """
 
-from __future__ import annotations
-
 import asyncio
 import posixpath
 from collections import defaultdict
+from collections.abc import AsyncGenerator, Awaitable, Callable, Container, Hashable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ModuleOptions, is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.footprints import database_of, footprint_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.parallel import IN_TURN_HINT, own_request, reads_earlier_item, refusal, registered_names
 from pyplay.language.playbook.uses import KeyTree, Use, uses_of
 from pyplay.language.templating.marks import TASK_STATE
+from pyplay.language.templating.scope import Scope
 from pyplay.language.variables.read_watch import watched
 from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.contract.messages import Activity
@@ -33,22 +34,14 @@ from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.deadline import uncounted
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.loop_state import LoopState
+lazy from pyplay.tasks.actions.base import ActionCall, Remote
+lazy from pyplay.tasks.item_outcome import ItemOutcome
+lazy from pyplay.tasks.loops import Loop
+lazy from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.tasks.task_run import TaskRun
 
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator, Awaitable, Callable, Container, Hashable, Iterable, Mapping
+type Recall = Callable[[dict[str, Any]], Awaitable[ItemOutcome]]
 
-    from pyplay.language.templating.scope import Scope
-    from pyplay.tasks.actions.base import ActionCall, Remote
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.tasks.loops import Loop
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.tasks.task_run import TaskRun
-
-    Recall = Callable[[dict[str, Any]], Awaitable[ItemOutcome]]
-    from collections.abc import Callable, Iterator
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
 
 _INTERPRETER = "discovered_interpreter_python"
 _IN_TURN = Diagnostic(

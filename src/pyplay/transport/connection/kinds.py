@@ -1,7 +1,5 @@
 """The values that `ansible_connection` and `become_method` can have."""
 
-from __future__ import annotations
-
 from pyplay.base.source.prefixes import CORE_PREFIXES
 
 

@@ -10,19 +10,16 @@ import signal
 import subprocess
 import termios
 import tty
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import IO, TYPE_CHECKING
+from typing import IO
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.base.portable import restore_users_limits
 from pyplay.transport.connection.stream import ByteQueue, FlowControl
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.base import ConnectionOptions
 
 REAP_SECONDS = 2.0
 

@@ -3,22 +3,16 @@
 Commands, their environment and the contents of packets are never shown: they may be under `no_log`.
 """
 
-from __future__ import annotations
-
 import logging
 import re
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.login.target import SshTarget
+lazy from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.login.target import SshTarget
 
 MAX_LINE_LENGTH = 1000
 """Longer lines are cut off, because a host controls the content of some of them."""

@@ -1,11 +1,11 @@
 """Choose the right kind of connection for a host, open it, and share it among the tasks of one worker."""
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Awaitable, Callable
 from functools import cached_property
 from importlib import import_module
-from typing import TYPE_CHECKING, cast
+from types import ModuleType
+from typing import cast
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -16,19 +16,16 @@ from pyplay.transport.connection.login.queues import LoginQueues
 from pyplay.transport.connection.login.shared_file import shared_file
 from pyplay.transport.connection.login.shared_state import SharedState
 from pyplay.transport.connection.login.table import NeedsSsh
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-    from types import ModuleType
-
-    from pyplay.transport.connection.base import Connection, ConnectionOptions
-    from pyplay.transport.connection.login.config import SshConfig, SshConfigs
-    from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
-    from pyplay.transport.connection.login.texts import AskPassphrase
-    from pyplay.transport.connection.login_trace import LoginTrace
-    from pyplay.transport.connection.openssh.transport import OpensshTransport
-    from pyplay.transport.connection.ssh.credentials import Credentials
-    from pyplay.transport.connection.ssh.transport import SshTransport
+lazy from pyplay.transport.connection.base import Connection, ConnectionOptions
+lazy from pyplay.transport.connection.containers.connection import EngineConnection
+lazy from pyplay.transport.connection.containers.registry import ALL_ENGINES, ENGINES
+lazy from pyplay.transport.connection.login.config import SshConfig, SshConfigs
+lazy from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
+lazy from pyplay.transport.connection.login.texts import AskPassphrase
+lazy from pyplay.transport.connection.login_trace import LoginTrace
+lazy from pyplay.transport.connection.openssh.transport import OpensshTransport
+lazy from pyplay.transport.connection.ssh.credentials import Credentials, LocalCredentials
+lazy from pyplay.transport.connection.ssh.transport import SshTransport
 
 STANDARD_SSH_PROGRAMS = frozenset({"ssh", "/usr/bin/ssh", "/bin/ssh"})
 
@@ -134,16 +131,12 @@ class Connector:
     @cached_property
     def credentials(self) -> Credentials:
         """The SSH configuration, known hosts and keys of the built-in client."""
-        from pyplay.transport.connection.ssh.credentials import LocalCredentials  # noqa: PLC0415  # imports asyncssh
-
         return LocalCredentials(
             ask=self._ask_host_key, ask_passphrase=self._ask_passphrase, config=self._config, warn=self._warn
         )
 
     def _system_ssh(self) -> OpensshTransport:
         if self._openssh is None:
-            from pyplay.transport.connection.openssh.transport import OpensshTransport  # noqa: PLC0415  # imported on demand
-
             self._openssh = OpensshTransport(
                 self._config,
                 ask=self._ask_host_key,
@@ -156,8 +149,6 @@ class Connector:
 
     def _config(self, file: str | None) -> SshConfig:
         if self._configs is None:
-            from pyplay.transport.connection.login.config import SshConfigs  # noqa: PLC0415  # imported on demand
-
             self._configs = SshConfigs()
         return self._configs.get(file)
 
@@ -166,9 +157,6 @@ class Connector:
 
 
 def _engine_connection(options: ConnectionOptions) -> Connection:
-    from pyplay.transport.connection.containers.connection import EngineConnection  # noqa: PLC0415  # imported on demand
-    from pyplay.transport.connection.containers.registry import ALL_ENGINES, ENGINES  # noqa: PLC0415  # imported on demand
-
     if options.kind not in ENGINES:
         choices = ", ".join(sorted((*set(KINDS.values()), *(engine.name for engine in ALL_ENGINES))))
         raise HostUnreachable(

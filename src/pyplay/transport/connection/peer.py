@@ -7,12 +7,11 @@ from __future__ import annotations
 
 import hashlib
 import re
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.transport.connection.kinds import LOCAL_KINDS, LOGIN_KINDS
-
-if TYPE_CHECKING:
-    from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.login.target import collect_arguments
 
 _STEERING_KEYWORDS = ("hostname", "port", "proxyjump", "proxycommand")
 # Options of plugins and container tools that do not select the machine, and that may differ in each run.
@@ -61,7 +60,5 @@ def way_digest(options: ConnectionOptions) -> str:
 
 
 def _steering_arguments(options: ConnectionOptions) -> list[tuple[str, str]]:
-    from pyplay.transport.connection.login.target import collect_arguments  # noqa: PLC0415  # local runs do not need it
-
     found = [(each.keyword, each.value) for each in collect_arguments(options).settings]
     return [each for each in found if each[0] in _STEERING_KEYWORDS and each != ("port", str(options.port or 22))]

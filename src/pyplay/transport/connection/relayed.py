@@ -1,11 +1,6 @@
 """A remote program whose streams are relayed by a local process, such as `ssh` or `docker exec`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from pyplay.transport.connection.local import LocalProcess
+lazy from pyplay.transport.connection.local import LocalProcess
 
 
 class RelayedProcess:

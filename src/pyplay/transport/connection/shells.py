@@ -3,16 +3,11 @@
 Sources: csh(1), fish-language(1).
 """
 
-from __future__ import annotations
-
 import re
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
 from pyplay.transport.connection.base import DEFAULT_SHELL
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 _ESCAPES = {
     # All three families read these alike, so that a login shell works even if no `ansible_shell_type` names it.

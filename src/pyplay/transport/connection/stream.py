@@ -5,14 +5,9 @@ wait for the reader. A host may write at most MAX_STARTUP_OUTPUT bytes before a 
 shows that the program has started.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
+from collections.abc import Callable
 
 MAX_STARTUP_OUTPUT = 1 << 20  # bytes of both outputs before a program's marker: greetings, lectures, prompts
 WINDOW = 1 << 21  # bytes that an SSH server may send before a window adjustment: asyncssh's default

@@ -1,13 +1,8 @@
 """Reproducible zips: the same files always produce the same bytes."""
 
-from __future__ import annotations
-
 import io
 import zipfile
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
+from collections.abc import Iterable
 
 EPOCH = (1980, 1, 1, 0, 0, 0)  # the earliest zip timestamp
 

@@ -10,11 +10,12 @@ from __future__ import annotations
 import ast
 import json
 import sys
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
 from hashlib import sha256
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import PlaybookError
@@ -26,6 +27,7 @@ from pyplay.transport.shipping.module_text import (
     ANSIBLE_UTILS,
     JSON_ARGS,
     PYPLAY_UTILS,
+    Style,
     find_options,
     find_style,
     handles_check_mode,
@@ -33,13 +35,7 @@ from pyplay.transport.shipping.module_text import (
     runnable,
 )
 from pyplay.transport.shipping.parts import REMOTE_DIRECTORY, Part, PartLibrary
-from pyplay.transport.shipping.search import ModuleFile
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.transport.shipping.module_text import Style
-    from pyplay.transport.shipping.search import ModuleSearch
+from pyplay.transport.shipping.search import ModuleFile, ModuleSearch
 
 PROCESS = PYPLAY_UTILS + ".process"
 """The `module_utils` file for running programs.

@@ -8,20 +8,16 @@ A cache file is ignored if it is world-writable. It must also belong to the curr
 source.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import stat
 import sys
+from collections.abc import Callable
 from contextlib import suppress
 from importlib.util import cache_from_source
-from typing import TYPE_CHECKING, Any
+from os import PathLike
+from typing import Any
 from zlib import crc32
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from os import PathLike
 
 _CHECKSUM_SIZE = 4
 """The size of a cache file's checksum. The checksum detects a truncated file, which `marshal` could misread."""

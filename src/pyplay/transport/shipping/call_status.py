@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
+lazy import asyncio
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable
-
-if TYPE_CHECKING:
-    import asyncio
-
-    from pyplay.transport.shipping.result import CallResult
+lazy from pyplay.transport.shipping.result import CallResult
 
 
 class CallState(Enum):

@@ -11,19 +11,22 @@ from __future__ import annotations
 import asyncio
 import json
 import shlex
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.remote.bootstrap import BOOTSTRAP
 from pyplay.remote.module_utils.scratch import places_in
-from pyplay.transport.connection.base import DEFAULT_SHELL
+from pyplay.transport.connection.base import DEFAULT_SHELL, BecomeOptions, Connection
 from pyplay.transport.connection.become.start import NotStarted, StartedProgram, start_program
 from pyplay.transport.connection.local import LocalConnection
 from pyplay.transport.connection.shells import command_line, with_arguments
 from pyplay.transport.shipping.call_encoder import MAX_ATTACHED_BLOB
 from pyplay.transport.shipping.interpreter import (
     CANDIDATES,
+    Interpreter,
     describe_launcher,
     early_exit_error,
     explain_no_python,
@@ -36,21 +39,13 @@ from pyplay.transport.shipping.interpreter import (
     parse_hello,
 )
 from pyplay.transport.shipping.login import describe_login, is_blind_to_shell
-from pyplay.transport.shipping.module_call import CallHeld, ModuleCall, RunnerStale
+from pyplay.transport.shipping.module_call import Blob, CallHeld, ModuleCall, RunnerStale
 from pyplay.transport.shipping.payload import runner_payload
 from pyplay.transport.shipping.prepared import BYTECODE
+from pyplay.transport.shipping.quota import Quota
+from pyplay.transport.shipping.result import CallResult
 from pyplay.transport.shipping.session import LIMITS, RunnerSession, SessionLimits
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.transport.connection.base import BecomeOptions, Connection
-    from pyplay.transport.shipping.build import BuiltModule
-    from pyplay.transport.shipping.interpreter import Interpreter
-    from pyplay.transport.shipping.module_call import Blob
-    from pyplay.transport.shipping.quota import Quota
-    from pyplay.transport.shipping.result import CallResult
+lazy from pyplay.transport.shipping.build import BuiltModule
 
 _PRINT_MARKER = "import sys; print(); print(sys.argv[1])"
 START_TIMEOUT = 30.0

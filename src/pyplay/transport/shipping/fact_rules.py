@@ -8,15 +8,11 @@ module's code and the task's arguments.
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Container, Iterable
 
 from pyplay.base.dataclass import dataclass
 from pyplay.language.playbook.action_table import ANY_FACTS, NO_FACTS, FactNames
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable
-
-    from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.transport.shipping.build import BuiltModule
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,14 +7,12 @@ frame from a host are checked.
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator, Mapping
 from enum import IntEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import RunnerError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 HEAD = 13
 MAX_HEADER = 1 << 24

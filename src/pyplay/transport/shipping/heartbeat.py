@@ -1,13 +1,7 @@
 """Keep an idle Runner from exiting, and notice one that has stopped responding."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
+from collections.abc import Callable
 
 _PROBE_SECONDS = 2.0  # between the pings of `probe`
 

@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import ast
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 STATEMENT = re.compile(
     r"^(?P<indent>[ \t]*)(?:from[ ]+(?P<base>[.\w]+)[ ]+import[ ]+(?P<members>\([^)]*\)|[^\n]*)"

@@ -12,15 +12,12 @@ from __future__ import annotations
 import re
 import secrets
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OldPythonError, RunnerError
 from pyplay.remote.bootstrap import BOOTSTRAP, TOO_OLD
 from pyplay.transport.connection.shells import command_line, quoted_path
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 CANDIDATES = (
     "/usr/bin/python3",

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, NotRequired, TypedDict
+from collections.abc import Mapping
+from typing import NotRequired, TypedDict
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.transport.connection.base import BecomeOptions
+lazy from pyplay.transport.connection.base import BecomeOptions
 
 # `sudo -i`, `sudo -Hi`, `su -`, `su -l`, `bash --login`
 _LOGIN_FLAG = r"(?:^|\s)(?:-|--login|-[A-Za-z]{0,4}[il][A-Za-z]{0,4})(?!\S)"

@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.transport.shipping.call_status import CallStatus
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.transport.shipping.build import BuiltModule
-    from pyplay.transport.shipping.quota import Quota
+lazy from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.transport.shipping.quota import Quota
 
 Blob = bytes | str  # content, or the path of a local file
 EARLY_PIPELINE = -2

@@ -1,15 +1,11 @@
 """Inspect a module's source to find out how it must be run, and to read its `OPTIONS` table."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any, Literal, cast
+from typing import Any, Literal, cast
+lazy import ast
+lazy from pathlib import Path
 
 from pyplay.base.source.decoding import to_utf8
-
-if TYPE_CHECKING:
-    import ast
-    from pathlib import Path
 
 Style = Literal["pyplay", "python", "want_json", "json_args", "key_value", "binary"]
 
@@ -68,8 +64,6 @@ def named_interpreter(source: bytes) -> str:
 
 def find_options(tree: ast.Module) -> dict[str, Any] | None:
     """Return a module's `OPTIONS` table, or None if the table is missing or is not a literal."""
-    import ast  # noqa: PLC0415  # slow to import, and a caller with a tree has already loaded it
-
     for node in tree.body:
         targets = node.targets if isinstance(node, ast.Assign) else []
         if any(isinstance(target, ast.Name) and target.id == "OPTIONS" for target in targets):

@@ -4,21 +4,16 @@ The payload contains the Runner's files from `pyplay.remote`, marshalled and com
 reads it from standard input and executes `remote.sources`, which imports the rest.
 """
 
-from __future__ import annotations
-
 import marshal
 import re
 import zlib
 from functools import cache
 from hashlib import sha256
-from typing import TYPE_CHECKING
+from types import CodeType
 
 from pyplay.transport.shipping.bytecode_cache import cached
 from pyplay.transport.shipping.parts import REMOTE_DIRECTORY, Part
 from pyplay.transport.shipping.prepared import FORMAT, compile_pyc, strip_docs
-
-if TYPE_CHECKING:
-    from types import CodeType
 
 EMPTY_PACKAGES = ("pyplay/__init__.py", "pyplay/remote/__init__.py")  # their contents are only for the controller
 PARTS = (

@@ -4,8 +4,6 @@ Output is counted where it all passes, as it arrives. It stops counting when no 
 of variables and some reporters keep a compact copy of it, so there is a second, higher limit on the total of a run.
 """
 
-from __future__ import annotations
-
 import math
 
 from pyplay.base.diagnostics.errors import RunnerError

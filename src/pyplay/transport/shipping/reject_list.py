@@ -7,21 +7,19 @@ Source: the Ansible documentation, "Rejecting modules".
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Iterable, Mapping
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import CORE_PREFIXES, HANDED_OVER_PREFIX, OVERRIDE_PREFIX, short_name
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.builtin import is_builtin, resolve_action
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.base.diagnostics.model import Origin
+lazy from pyplay.base.source.yaml import load_file
 
 DEFAULT_FILE = "/etc/ansible/plugin_filters.yml"
 _SAME_MODULE = {"systemd": "systemd_service"}
@@ -67,8 +65,6 @@ def read_reject_list(configured: str | None) -> RejectList:
     path = configured or DEFAULT_FILE
     if not inputs.on_controller(os.path.exists, path):
         return RejectList(path, {})
-    from pyplay.base.source.yaml import load_file  # noqa: PLC0415  # workers otherwise need no YAML parser
-
     with inputs.view().live():
         document = load_file(path)
     if not is_map(document) or str(document.get("filter_version")).strip() != "1.0":

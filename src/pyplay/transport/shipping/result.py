@@ -9,13 +9,11 @@ from __future__ import annotations
 import json
 import re
 from itertools import islice
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import dataclass
+from pyplay.base.source.shapes import Result
 from pyplay.transport.shipping.sanitizer import sanitize
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
 
 # Together, the failed attempts to parse JSON may scan FAILED_SCAN_FACTOR times the length of the output, plus
 # MIN_FAILED_SCAN characters.

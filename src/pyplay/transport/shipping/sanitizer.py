@@ -6,17 +6,11 @@ as true, like any non-empty string, `"rc": "2"` is 2, and an `rc` that is no num
 All other keys stay unchanged.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Container
+from typing import Any
 
 from pyplay.base.source.name_facts import drop_paths
-from pyplay.base.source.shapes import is_map
-
-if TYPE_CHECKING:
-    from collections.abc import Container
-
-    from pyplay.base.source.shapes import Result
+from pyplay.base.source.shapes import Result, is_map
 
 _PRIVATE = "_ansible_"
 NOTICE_KEYS = ("warnings", "deprecations")

@@ -7,14 +7,16 @@ a collection, such as `copy`.
 from __future__ import annotations
 
 import os
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import cache, cached_property
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from pyplay.base.config.platforms import NETWORK_GROUPS
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.deprecated import deprecated
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import (
@@ -26,21 +28,15 @@ from pyplay.base.source.prefixes import (
     POSIX_PREFIX,
     short_name,
 )
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.collections.finder import Collections, ResolvedPlugin, split_name
 from pyplay.language.collections.homes import ACTION_GROUPS, full_name, install_hint
 from pyplay.language.playbook.action_table import DATA, MODULES_DIRECTORY, traits_of
 from pyplay.language.playbook.builtin import is_builtin, resolve_action
 from pyplay.transport.connection.kinds import WINDOWS_COLLECTIONS
 from pyplay.transport.shipping.reject_list import RejectList, read_reject_list
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from pathlib import Path
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.playbook.model import Task
 
 USERS_MODULES = "~/.ansible/plugins/modules"
 """The default directory for a user's modules."""
@@ -94,8 +90,6 @@ class ModuleFile:
 
         The controller avoids `pathlib`, which takes 3 ms to import.
         """
-        from pathlib import Path  # noqa: PLC0415  # slow to import
-
         return Path(self.place)
 
 
@@ -119,8 +113,6 @@ def is_portable_device_action(plugin: ResolvedPlugin, args: ModuleOptions) -> bo
 
 def builtin_directory() -> Path:
     """Return the directory of the built-in modules."""
-    from pathlib import Path  # noqa: PLC0415  # slow to import
-
     return Path(MODULES_DIRECTORY)
 
 

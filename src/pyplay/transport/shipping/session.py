@@ -13,29 +13,23 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
 from pyplay.transport.shipping.call_encoder import CallEncoder
 from pyplay.transport.shipping.call_status import CallState, CallStatus, with_running_command
-from pyplay.transport.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
+from pyplay.transport.shipping.frames import HEAD, Frame, FrameKind, FrameSplitter, encode_frame
 from pyplay.transport.shipping.heartbeat import Heartbeat
 from pyplay.transport.shipping.module_call import EARLY_PIPELINE, CallHeld, ModuleCall, PipelinePlace, RunnerStale
-from pyplay.transport.shipping.quota import cost_of
+from pyplay.transport.shipping.quota import Quota, cost_of
 from pyplay.transport.shipping.result import CallResult
 from pyplay.transport.shipping.upload import Upload
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
-
-    from pyplay.transport.connection.base import Process
-    from pyplay.transport.shipping.frames import Frame
-    from pyplay.transport.shipping.interpreter import Interpreter
-    from pyplay.transport.shipping.login import LoginDescription
-    from pyplay.transport.shipping.quota import Quota
+lazy from pyplay.transport.connection.base import Process
+lazy from pyplay.transport.shipping.interpreter import Interpreter
+lazy from pyplay.transport.shipping.login import LoginDescription
 
 MAX_OUTPUT = 1 << 28
 MANY_FRAMES = 500  # in one read; only a flood has more

@@ -5,17 +5,17 @@ a process running, so each call starts its own Runner through `remote.single_cal
 command look like a normal process to `RunnerSession`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import binascii
 import zlib
+from collections.abc import Awaitable, Callable
 from functools import cache
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.diagnostics.errors import RunnerError
 from pyplay.remote.bootstrap import BOOTSTRAP, GREETING
+from pyplay.transport.connection.base import CommandConnection, Completed
 from pyplay.transport.shipping.call_encoder import CallEncoder
 from pyplay.transport.shipping.client import RunnerClient
 from pyplay.transport.shipping.frames import FrameKind, encode_frame
@@ -29,13 +29,8 @@ from pyplay.transport.shipping.interpreter import (
 from pyplay.transport.shipping.module_call import CallHeld, ModuleCall, PipelinePlace
 from pyplay.transport.shipping.parts import REMOTE_DIRECTORY
 from pyplay.transport.shipping.payload import runner_payload
+from pyplay.transport.shipping.result import CallResult
 from pyplay.transport.shipping.session import RunnerSession
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from pyplay.transport.connection.base import CommandConnection, Completed
-    from pyplay.transport.shipping.result import CallResult
 
 _LOADER = "import sys,zlib,base64;exec(zlib.decompress(base64.b64decode(sys.stdin.buffer.readline())))"
 _WEEK = 7 * 24 * 3600

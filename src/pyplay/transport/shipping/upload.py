@@ -1,18 +1,13 @@
 """Send the blobs that a running module requests, no faster than it reads them."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING, Any
+from collections.abc import AsyncIterator, Awaitable, Callable
+from typing import Any
 
 from pyplay.base.diagnostics.errors import RunnerError
 from pyplay.base.source import inputs
 from pyplay.transport.shipping.frames import FrameKind, encode_frame
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable
-
-    from pyplay.transport.shipping.module_call import Blob, ModuleCall
+lazy from pyplay.transport.shipping.module_call import Blob, ModuleCall
 
 PIECE = 1 << 17
 MAX_UNACKNOWLEDGED = 16  # chunks of file content that may be in transit for one call

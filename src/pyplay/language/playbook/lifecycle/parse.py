@@ -1,14 +1,13 @@
 """Parse the value of `lifecycle` into `Rules`. Each error is recorded with its location and a suggested fix."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ModuleOptions, is_list
 from pyplay.base.source.text import SourceMap, origin_of
 from pyplay.language.playbook.action_table import DATA, traits_of
 from pyplay.language.playbook.addresses import AddressScope
@@ -30,12 +29,7 @@ from pyplay.language.playbook.lifecycle.rules import (
 )
 from pyplay.language.playbook.model import Block, Task, TaskKind
 from pyplay.language.playbook.workspace import Workspace, is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.context import Context
+lazy from pyplay.language.playbook.context import Context
 
 _RESOURCE_RULES = ("prevent_destroy", FORCE_DESTROY, "ignore_changes", "action_trigger", TRIGGERED_BY)
 _TASK_ONLY_FIELDS = frozenset(row.field for row in TASK_FIELDS if row.task_only)

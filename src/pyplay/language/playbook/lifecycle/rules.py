@@ -7,22 +7,19 @@ template, which is evaluated per host and loop item.
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import PlaybookError
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import origin_of
 from pyplay.language.playbook.action_table import DATA, traits_of
 from pyplay.language.playbook.keywords import TASK_FIELDS
 from pyplay.language.playbook.workspace import is_template
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Origin
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.language.playbook.model import Task
 
 EVENTS = ("before_create", "after_create", "before_update", "after_update", "before_destroy", "after_destroy")
 ON_FAILURE = ("halt", "continue", "taint")

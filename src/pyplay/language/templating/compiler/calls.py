@@ -7,11 +7,9 @@ undefined if the function reads an undefined *member*, that is, an item of a lis
 If a function returns an iterator, it is converted to a list, so that `select(…)[0]` works.
 """
 
-from __future__ import annotations
-
 import functools
-from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, cast
 
 import jinja2
 from jinja2 import filters as jinja_filters
@@ -30,15 +28,12 @@ from pyplay.language.templating.read_hook import Reader, hooked
 from pyplay.language.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.language.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
 from pyplay.language.templating.vault_values import Undecryptable
+lazy from pyplay.language.templating.plugin_calls import call_plugin
+lazy from pyplay.language.templating.secrets import SecretTexts
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.language.templating.secrets import SecretTexts
-
-    Function = Callable[..., Any]
-    Tolerate = Callable[[Exception], Undefined]
-    ShortNameFinder = Callable[[str], Function | None]
+type Function = Callable[..., Any]
+type Tolerate = Callable[[Exception], Undefined]
+type ShortNameFinder = Callable[[str], Function | None]
 
 _PASS_ARG = "jinja_pass_arg"  # noqa: S105  # the attribute set by Jinja's pass_context and related decorators
 _SUBCLASS_HINT = "if the plugin takes no subclass of dict or list, set `compat = 2.18`"
@@ -162,8 +157,6 @@ def wrap_function(
     took_undefined = is_plugin or name in (TYPE_TESTS if kind == "test" else ("type_debug",))
     run = function
     if is_plugin:
-        from pyplay.language.templating.plugin_calls import call_plugin  # noqa: PLC0415  # most projects have none
-
         run = functools.partial(call_plugin, _compute, function)
 
     def derive_secrets(args: tuple[Any, ...], kwargs: dict[str, Any], result: Any) -> None:

@@ -4,18 +4,14 @@ A template that is a single expression returns its value, not a string. Constant
 compile time, because a filter that makes a random password would then always return the same one.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterable
+from typing import Any, cast
 
 from jinja2 import nodes
 from jinja2.compiler import CodeGenerator, Frame, has_safe_repr
 
 from pyplay.language.templating.syntax import has_template
 from pyplay.language.templating.values import concat
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 LOOKUP_FUNCTIONS = frozenset({"lookup", "query", "q"})
 _LOADERS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)

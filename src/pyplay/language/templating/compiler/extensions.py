@@ -1,16 +1,11 @@
 """Check the Jinja extensions named by the setting `jinja2_extensions`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from jinja2.ext import Extension
 from jinja2.utils import import_string
 
 from pyplay.base.diagnostics.errors import OptionsError
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 
 def check_extensions(names: Iterable[str]) -> None:

@@ -5,17 +5,10 @@ backslash. Inside `{% %}`, in conditions and in template files, Jinja's normal e
 Source: observed in ansible-core 2.21.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
-from jinja2 import lexer
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from jinja2 import Environment
+from jinja2 import Environment, lexer
 
 _ESCAPE = re.compile(r"\\(.)", re.DOTALL)
 _KNOWN_ESCAPES = frozenset("\\'\"abfnrtvxuUN01234567\n")

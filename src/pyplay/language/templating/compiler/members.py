@@ -4,8 +4,6 @@ To a template, a `Trusted` string looks like a plain string, and a `LazyList` or
 undefined value has no visible attributes, so `nope.name` is undefined.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

@@ -1,13 +1,8 @@
 """The filters and tests that a template names, including those passed as arguments (`map('upper')`)."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from jinja2 import nodes
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 _FILTER_CALLERS = frozenset({"map"})
 _TEST_CALLERS = {"select": 0, "reject": 0, "selectattr": 1, "rejectattr": 1}

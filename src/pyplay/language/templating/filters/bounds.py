@@ -1,15 +1,11 @@
 """Limits on the data that `from_json` and `from_yaml` parse, which is often a host's output."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Collection
+from typing import Any, cast
 
 from pyplay.base.blocking import require_thread
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.result_size import MAX_INT_BITS
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
 
 MAX_DEPTH = 100
 """The maximum nesting depth, the same as for task results. Templates and reporters walk data recursively."""

@@ -1,12 +1,11 @@
 """Filters that convert, flatten, split and combine lists and mappings."""
 
-from __future__ import annotations
-
 import itertools
 import math
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
-from jinja2 import Undefined, pass_environment
+from jinja2 import Environment, Undefined, pass_environment
 
 from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
@@ -19,11 +18,6 @@ from pyplay.language.templating.filters.plain import (
     type_name,
 )
 from pyplay.language.templating.result_size import check_combinations
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from jinja2 import Environment
 
 _NULLS = (None, "None", "null")
 

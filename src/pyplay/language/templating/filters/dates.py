@@ -1,7 +1,5 @@
 """Filters on dates and times."""
 
-from __future__ import annotations
-
 import re
 import time
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Filters that encode, decode, hash or quote text: Base64, URLs, digests, shell arguments, UUIDs."""
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

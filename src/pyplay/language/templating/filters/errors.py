@@ -6,8 +6,6 @@ jinja2.TemplateRuntimeError
     └── LookupFailed   a lookup (in lookups/base.py)
 """
 
-from __future__ import annotations
-
 from jinja2 import TemplateRuntimeError
 
 

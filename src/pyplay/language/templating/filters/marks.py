@@ -4,8 +4,6 @@ They are meant for debugging and testing playbooks. Applying trust to text from 
 controller.
 """
 
-from __future__ import annotations
-
 import ast
 from typing import Any
 

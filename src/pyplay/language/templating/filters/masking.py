@@ -1,7 +1,5 @@
 """Filters that add to the run's secrets, and that mask them in a text. Source: observed with ansible-core 2.22."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from jinja2 import pass_environment

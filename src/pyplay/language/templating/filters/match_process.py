@@ -1,7 +1,5 @@
 """A process that applies regular expressions for one thread. `matching` says when it is needed."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import select
@@ -10,12 +8,10 @@ import sys
 import threading
 import weakref
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy import re
 
 from pyplay.language.templating.watch import TICK_SECONDS, count_wait
-
-if TYPE_CHECKING:
-    import re
 
 # It is started afresh, since a fork would keep a copy of the worker's memory and of the locks that its threads hold.
 _PROGRAM = """

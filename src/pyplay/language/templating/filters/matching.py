@@ -4,8 +4,6 @@
 can interrupt it. In any other thread nothing can, so there a match that may be slow runs in a process of its own.
 """
 
-from __future__ import annotations
-
 import functools
 import math
 import re
@@ -13,6 +11,7 @@ import threading
 from typing import Any
 
 from pyplay.base.blocking import require_thread
+lazy from pyplay.language.templating.filters.match_process import run_in_process
 
 _MAX_INTERRUPTIBLE_LENGTH = 100_000  # `re` looks for signals every 4,096 steps, and one step may scan the whole text
 _MAX_QUICK_STEPS = 20_000_000  # a tenth of a second
@@ -29,8 +28,6 @@ def run_pattern(pattern: re.Pattern[str], method: str, text: str, **options: Any
     if is_interruptible or len(text) <= longest_quick_text(pattern.pattern):
         return getattr(pattern, method)(string=text, **options)
     require_thread()
-    from pyplay.language.templating.filters.match_process import run_in_process  # noqa: PLC0415  # rarely needed
-
     return run_in_process(pattern, method, {"string": text, **options})
 
 

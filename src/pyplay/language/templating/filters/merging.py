@@ -1,17 +1,12 @@
 """The filter that merges mappings, and its rules for lists."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import freeze, is_listlike, is_mapping, short_repr, type_name
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import Result
+lazy from pyplay.base.source.shapes import Result
 
 
 def _without(items: list[Any], others: list[Any]) -> list[Any]:

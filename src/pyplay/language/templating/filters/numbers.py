@@ -1,7 +1,5 @@
 """Filters on numbers: human-readable sizes such as `1.5 GB` and `10K`, logarithm, power, root."""
 
-from __future__ import annotations
-
 import math
 import re
 from typing import Any

@@ -7,7 +7,12 @@ import re
 import sys
 import threading
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
+lazy from random import Random
+
+lazy import bcrypt
+lazy import passlib.hash
+lazy from passlib.utils import handlers
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.dataclass import dataclass
@@ -15,9 +20,6 @@ from pyplay.base.source import inputs
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
-
-if TYPE_CHECKING:
-    from random import Random
 
 _SALT_ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 _SALT_CHARACTERS = re.compile(r"[./0-9A-Za-z]*")
@@ -187,9 +189,6 @@ def system_hash(data: bytes, scheme: Scheme, salt: str, rounds: int | None) -> s
 
 def portable_hash(data: bytes, scheme: Scheme, salt: str, rounds: int | None) -> str:
     """Return the same hash as `system_hash`, on any system, in about twice the time."""
-    import passlib.hash  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]  # slow to import
-    from passlib.utils import handlers  # noqa: PLC0415  # pyright: ignore[reportMissingTypeStubs]
-
     # The filter takes a password of any length. passlib's own setting for that is read only when it is imported.
     cast("Any", handlers).MAX_PASSWORD_SIZE = sys.maxsize
     hasher = getattr(passlib.hash, f"{scheme.name}_crypt").using(salt=salt)
@@ -200,8 +199,6 @@ def _bcrypt(data: bytes, scheme: Scheme, salt: str, rounds: int, ident: str) -> 
     """Call the bcrypt library itself: passlib's wrapper around it breaks with some pairs of their versions."""
     if ident not in scheme.idents:
         raise FilterError(f"unknown ident {ident!r}", help=f"one of {', '.join(scheme.idents)}")
-    import bcrypt  # noqa: PLC0415  # few runs need it
-
     # The library refuses what crypt(3) ignores: the last four bits of the salt, and the end of a long password.
     salt = salt[:-1] + _BCRYPT_ALPHABET[_BCRYPT_ALPHABET.index(salt[-1]) & 0b110000]
     return bcrypt.hashpw(data[:_BCRYPT_PASSWORD_BYTES], f"${ident}${rounds:02}${salt}".encode()).decode()

@@ -2,8 +2,6 @@
 
 # ruff: noqa: PTH122  # pathlib would normalize the paths
 
-from __future__ import annotations
-
 import ntpath
 import os
 import posixpath

@@ -1,20 +1,15 @@
 """Helpers shared by filters, tests and lookups: type checks, conversions, and descriptions of values for messages."""
 
-from __future__ import annotations
-
-from collections.abc import Iterable, Mapping, ValuesView
+from collections.abc import Iterable, Mapping, Sequence, ValuesView
 from collections.abc import Set as AbstractSet
 from itertools import islice
 from types import GeneratorType
-from typing import TYPE_CHECKING, Any, NoReturn, TypeGuard
+from typing import Any, NoReturn, TypeGuard
 
 from jinja2 import Undefined
 
 from pyplay.base.shortening import shorten
 from pyplay.language.templating.filters.errors import FilterError
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 
 def raise_undefined(value: Undefined) -> NoReturn:

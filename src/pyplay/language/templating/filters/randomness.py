@@ -1,7 +1,5 @@
 """Random filters. With a `seed` they give the same result every time, for idempotent plays."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """Filters that search and replace with regular expressions (Python's)."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """All of pyplay's built-in filters by name. They override Jinja's own filters of the same name."""
 
-from __future__ import annotations
-
 from pyplay.language.templating.late import LateFunctions
 
 FILTERS = LateFunctions(

@@ -4,12 +4,11 @@
 cheap. But copying, comparing or printing the result visits each item once for every alias that leads to it.
 """
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Callable
 from datetime import date, datetime
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import yaml
 from jinja2 import Undefined, pass_environment
@@ -34,9 +33,6 @@ from pyplay.language.templating.filters.plain import (
 from pyplay.language.templating.filters.yaml_dump import Dumper
 from pyplay.language.templating.identity import with_shared_containers
 from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 _TAGLESS = "tagless"
 _INTERNAL_PROFILES = (

@@ -3,22 +3,15 @@
 Items keep their original order, whereas ansible-core returns them in hash order.
 """
 
-from __future__ import annotations
+from collections.abc import Callable, Mapping
+from typing import Any
 
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
-
-from jinja2 import pass_environment
+from jinja2 import Environment, pass_environment
 from jinja2.filters import make_attrgetter
 
 from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import as_list, freeze, short_repr
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from jinja2 import Environment
 
 
 def _by_key(items: list[Any]) -> dict[Any, Any]:

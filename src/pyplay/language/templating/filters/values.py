@@ -1,7 +1,5 @@
 """Filters on single values: truth, choice, presence, type."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from jinja2 import Undefined, pass_environment

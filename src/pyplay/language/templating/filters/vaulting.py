@@ -1,7 +1,5 @@
 """Filters that encrypt and decrypt with a password given in the playbook."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from jinja2 import Undefined, pass_environment

@@ -1,9 +1,8 @@
 """The YAML dumper of `to_yaml`. It writes pyplay's subclasses of str, dict and list as the ordinary types."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import yaml
 from jinja2 import Undefined
@@ -18,9 +17,6 @@ from pyplay.language.templating.filters.plain import (
     type_name,
 )
 from pyplay.language.templating.vault_values import DecryptedText, Undecryptable
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _Base: Any = getattr(yaml, "CSafeDumper", yaml.SafeDumper)
 

@@ -10,26 +10,21 @@ The caller, `templating.lookup_call`, implements the options that all lookups sh
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.deprecated import deprecated
-from pyplay.base.diagnostics.model import Severity
+from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
 from pyplay.base.source.pasted import late_vault_header
 from pyplay.base.source.shapes import Variables
 from pyplay.base.source.text import may_be_evaluated
 from pyplay.language.templating.filters.errors import PluginError
 from pyplay.language.templating.lookups.search import find_file, find_in_role_tasks
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.scope import Scope
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.templating.scope import Scope
 
 
 class LookupFailed(PluginError):  # noqa: N818  # the established term

@@ -1,9 +1,7 @@
 """The `config` lookup, which returns the values of settings and plugin options."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.config.catalogue import BASE_SETTINGS, Catalogue, from_variables, plain_value
 from pyplay.base.config.plugin_settings import PLUGIN_OPTIONS, PLUGIN_TYPES
@@ -13,11 +11,8 @@ from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import CORE_PREFIXES
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.lookup_call import find_lookup
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, boolean, warn_unknown
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.lookups.base import LookupCall
 
 
 @effects(Reads.ENVIRONMENT, is_direct=True)

@@ -6,8 +6,9 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -15,14 +16,9 @@ from pyplay.base.source import inputs
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 from pyplay.language.templating.globs import matching_files
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, boolean, text, warn_unknown
 from pyplay.language.templating.lookups.search import search_directories
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.language.templating.lookups.base import LookupCall
 
 
 @effects(Reads.FILES, logs_reads=True)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import ssl
 import urllib.error
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import urlsplit
 
 from pyplay.base.dataclass import dataclass
@@ -14,9 +15,6 @@ from pyplay.language.templating.lookups.base import LookupFailed
 from pyplay.remote.module_utils.no_log import mask_logins
 from pyplay.remote.module_utils.urls import Request as HostRequest
 from pyplay.remote.module_utils.urls import RequestFailed, blocks, open_url
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
 
 REDIRECTS = ("all", "yes", "none", "no", "safe", "urllib2")
 

@@ -1,21 +1,16 @@
 """Lookups that only rearrange their terms, for `with_items`, `with_nested` and the like."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, boolean, flatten_once, warn_unknown
 from pyplay.language.templating.result_size import TooLargeError, check_combinations
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.lookups.base import LookupCall
 
 
 @effects(passes_values=True, passes_unknowns=True)

@@ -1,20 +1,14 @@
 """Parse lookup arguments: terms, typed options, and `key=value` words inside a term."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterable, Mapping
+from typing import Any, cast
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.splitter import parse_kv
 from pyplay.language.templating.filters.plain import is_lazy_sequence, is_listlike, short_repr, type_name
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.undefined import Undefined
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.language.templating.lookups.base import LookupCall
 
 
 def as_terms(terms: Any) -> list[Any]:

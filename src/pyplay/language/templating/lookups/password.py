@@ -9,7 +9,9 @@ import fcntl
 import os
 import random
 import string
-from typing import TYPE_CHECKING, Any
+from collections.abc import Generator, Mapping
+from random import Random
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -19,14 +21,8 @@ from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters import passwords
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import is_listlike, short_repr
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, check_known, integer, text, warn_unknown
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping
-    from random import Random
-
-    from pyplay.language.templating.lookups.base import LookupCall
 
 _DEFAULT_CHARS = ("ascii_letters", "digits", ".,:-_")
 _OPTIONS: dict[str, None] = dict.fromkeys(("length", "chars", "encrypt", "ident", "seed"))

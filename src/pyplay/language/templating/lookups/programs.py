@@ -1,21 +1,16 @@
 """Lookups that run commands on the controller, or read its environment."""
 
-from __future__ import annotations
-
 import os
 import subprocess
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.plain import short_repr
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, text, warn_unknown
 from pyplay.language.templating.marks import lazy
 from pyplay.language.templating.undefined import Undefined
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.lookups.base import LookupCall
 
 
 @effects(Reads.ENVIRONMENT, logs_reads=True)

@@ -1,7 +1,5 @@
 """All lookups by short name."""
 
-from __future__ import annotations
-
 from pyplay.language.templating.late import LateFunctions
 from pyplay.remote.module_utils.secret_names import mentions_secret
 

@@ -7,15 +7,10 @@ Source: https://docs.ansible.com/ansible/latest/playbook_guide/playbook_pathing.
 
 # ruff: noqa: PTH117, PTH118, PTH119, PTH120  # pathlib would normalize the paths
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.base.source import inputs, read_log
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 
 def candidates(search_path: Sequence[str], basedir: str, subdir: str, name: str) -> Iterator[str]:

@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.language.templating.effects import pure
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, integer, split_term, text, warn_unknown
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.language.templating.lookups.base import LookupCall
 
 _NUMBER = r"(?:0[xX][0-9A-Fa-f]+|\d+)"
 _SHORT = re.compile(rf"(?:(?P<start>{_NUMBER})-)?(?P<end>{_NUMBER})(?:/(?P<stride>{_NUMBER}))?(?::(?P<format>.+))?")

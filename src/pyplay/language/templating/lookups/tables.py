@@ -1,13 +1,11 @@
 """Lookups that read one value from a CSV or ini file."""
 
-from __future__ import annotations
-
 import codecs
 import configparser
 import csv
 import io
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.encodings import encoding_of
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -15,7 +13,7 @@ from pyplay.base.source.decoding import BOM, decode, stray_bytes
 from pyplay.base.source.splitter import unquote
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.plain import is_listlike, short_repr
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import (
     as_terms,
     boolean,
@@ -25,9 +23,6 @@ from pyplay.language.templating.lookups.options import (
     text,
     warn_unknown,
 )
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.lookups.base import LookupCall
 
 _CSV_OPTIONS: dict[str, Any] = {
     "file": "ansible.csv", "keycol": 0, "col": 1, "delimiter": "TAB", "default": None, "encoding": "utf-8",

@@ -1,17 +1,12 @@
 """The lookup that renders template files."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.file_variables import file_variables
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, boolean, text, warn_unknown
 from pyplay.language.templating.text_files import decode_template
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.lookups.base import LookupCall
 
 _DELIMITER_OPTIONS = (
     "variable_start_string",

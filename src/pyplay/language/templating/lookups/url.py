@@ -1,22 +1,17 @@
 """The lookup that fetches URLs."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import fields
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.ini import read_ini
 from pyplay.language.templating.context import option_variable
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.plain import short_repr, type_name
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, boolean, items, number, text, warn_unknown
 from pyplay.remote.module_utils.no_log import logins_in
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.lookups.base import LookupCall
-    from pyplay.language.templating.lookups.http import Request
+lazy from pyplay.language.templating.lookups.http import Request, fetch
 
 _CONFIG_NAMES = {"http_agent": "agent", "unredirected_headers": "unredir_headers"}
 """Options that have a different name in variables, the environment and ansible.cfg."""
@@ -38,8 +33,6 @@ def url(terms: Any, call: LookupCall, /, *, split_lines: Any = True, **options: 
     environment (`ANSIBLE_LOOKUP_URL_*`), variables `ansible_lookup_url_*` and the section [url_lookup] of ansible.cfg.
     `use_gssapi` is not available.
     """
-    from pyplay.language.templating.lookups.http import fetch  # noqa: PLC0415  # heavy, and few playbooks need it
-
     request = _request(options, call)
     call.keep_secret(str(request.password or ""))
     texts: list[str] = []
@@ -56,8 +49,6 @@ _DEPRECATED_REDIRECT_VALUES = {"yes": "all", "no": "none"}
 
 
 def _request(options: dict[str, Any], call: LookupCall) -> Request:
-    from pyplay.language.templating.lookups.http import Request  # noqa: PLC0415  # imported late, like `fetch`
-
     warn_unknown(options.keys() - {field.name for field in fields(Request)}, "url", call)
     section: dict[str, str] | None = None
     values: dict[str, Any] = {}

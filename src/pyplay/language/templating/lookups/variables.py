@@ -1,21 +1,16 @@
 """Lookups that look at variables and the inventory."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import read_log
 from pyplay.base.source.text import Trusted
 from pyplay.language.templating.effects import Reads, effects
 from pyplay.language.templating.filters.plain import short_repr, type_name
-from pyplay.language.templating.lookups.base import LookupFailed
+from pyplay.language.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.language.templating.lookups.options import as_terms, text, warn_unknown
 from pyplay.language.templating.scope import ALIASES
 from pyplay.language.templating.undefined import Undefined
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.lookups.base import LookupCall
 
 _NOTHING = object()
 

@@ -1,14 +1,9 @@
 """Find what is left of a secret in a message that quotes only the start of a long value, and then an ellipsis."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.language.templating.secrecy.forms import ELLIPSIS, MIN_LENGTH
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 _MAX_QUOTED = 200  # characters; no message quotes more of a value that it cuts
 

@@ -1,16 +1,11 @@
 """Find encoded secrets by decoding the text that is shown. Unlike `forms`, this costs nothing for each secret."""
 
-from __future__ import annotations
-
 import binascii
 import re
 from bisect import bisect_right
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    Search = Callable[[str], Iterator[tuple[int, int]]]
+type Search = Callable[[str], Iterator[tuple[int, int]]]
 
 _MAX_NESTING = 4  # quoted for YAML, twice for JSON, and for Python
 _BASE64 = re.compile(r"(?<!\\)([A-Za-z0-9+/_-]{6,})={0,2}")

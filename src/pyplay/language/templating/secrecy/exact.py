@@ -1,17 +1,12 @@
 """Find a limited number of secrets in a text: whole, in each of their forms, and folded over lines as YAML does."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
+from collections.abc import Iterator
 from itertools import accumulate
-from typing import TYPE_CHECKING
 
 from pyplay.language.templating.secrecy.forms import MIN_LENGTH, forms_of
 from pyplay.language.templating.secrecy.index import is_whole_word, starts_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 MAX_SECRETS = 1000
 _MAX_CHARS = 1 << 17  # total length of the secrets

@@ -1,9 +1,9 @@
 """The *forms* in which a secret may appear in output: quoted, JSON-escaped, base64, or line by line."""
 
-from __future__ import annotations
-
 import base64
 import re
+lazy import json
+lazy from urllib.parse import quote
 
 ELLIPSIS = "…"  # ends a value that a message has cut
 MIN_LENGTH = 4
@@ -51,8 +51,6 @@ def _embedded_base64_forms(raw: bytes) -> set[str]:
 
 def forms_of(secret: str) -> set[str]:
     """Return `secret` and its encoded forms: quoted for shells, JSON and Python, base64, and URL-encoded."""
-    from urllib.parse import quote  # noqa: PLC0415  # most runs have no secrets
-
     raw = secret.encode("utf-8", "surrogatepass")
     in_path = quote(raw)
     in_query = in_path.replace("/", "%2F")
@@ -61,8 +59,6 @@ def forms_of(secret: str) -> set[str]:
 
 
 def _quoted_forms(secret: str) -> set[str]:
-    import json  # noqa: PLC0415  # most runs have no secrets
-
     encoders = (json.JSONEncoder().encode, json.JSONEncoder(ensure_ascii=False).encode)
     forms = {secret, secret.replace("'", "'\"'\"'"), secret.replace("'", "''")}
     forms |= {_yaml_quoted(secret), secret.translate(_YAML_ESCAPES)}

@@ -4,17 +4,13 @@ Such a variable is recognized by its name. Its value keeps its types, because th
 A result also holds much that is no secret, such as `root` or `0644`, and masking that would garble all other output.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterator
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.language.templating.atoms import Placeholder
 from pyplay.remote.module_utils.secret_names import names_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 IS_UNSHOWN: ContextVar[bool] = ContextVar("is_unshown", default=False)
 """Whether nothing shows what templates read now, as in a condition or a task with `no_log`."""

@@ -3,18 +3,13 @@
 A secret is found piece by piece, so a part of a long one is masked too. `exact` is more precise, but holds only some.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterable, Iterator
 from itertools import compress, count
-from typing import TYPE_CHECKING
 
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.language.templating.secrecy.forms import MIN_LENGTH
 from pyplay.remote.module_utils.no_log import MASK
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
 
 _PIECE_LENGTH = 32  # characters; longer secrets are found piece by piece
 _LONG_SECRET_LENGTH = 4096  # characters; longer secrets have larger pieces

@@ -5,12 +5,11 @@ supplied it under that name, it stays visible if the project has it in clear tex
 else the value came from: a prompt, a program or a file that git ignores.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Container, Iterator
 from enum import IntEnum
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.source.text import Trusted
 from pyplay.base.source.vault import Secret, VaultText
@@ -18,14 +17,9 @@ from pyplay.language.templating.atoms import AtomList
 from pyplay.language.templating.lazy import RAW_LIST, RAW_MAP, LazyList, LazyMap
 from pyplay.language.templating.secrecy.forms import MIN_LENGTH
 from pyplay.language.templating.secrecy.hidden import DESCRIPTIVE_KEYS, is_plain_word
-from pyplay.language.templating.secrets import Derived, DerivedWord
+from pyplay.language.templating.secrets import Derived, DerivedWord, SecretTexts
 from pyplay.language.templating.syntax import has_template
 from pyplay.remote.module_utils.secret_names import SECRET_WORD, is_about_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterator
-
-    from pyplay.language.templating.secrets import SecretTexts
 
 _MAX_DEPTH = 20
 _MAX_REMEMBERED = 20_000

@@ -1,17 +1,11 @@
 """The names of hosts, groups and tasks, which stay readable even if a secret is equal to one or is a part of one."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable, Mapping
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from pyplay.base.source.vault import Secret
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.language.playbook.model import Task
+lazy from pyplay.language.playbook.model import Task
 
 _TEMPLATE = re.compile(r"\{[{%#].*?[}%#]\}", re.DOTALL)
 

@@ -4,20 +4,15 @@ Masking every `True` in the output would be useless. So a short secret is masked
 for a vaulted `tls: true`, the secret is the text `'tls': True`.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterator
+from typing import Any, cast
 
+from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.text import VaultPath
 from pyplay.base.source.vault import VaultText, as_plain
 from pyplay.language.templating.secrecy.forms import MIN_LENGTH
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.base.diagnostics.model import Origin
 
 MESSAGE = "msg"
 """The key `msg` is special: if its template outputs a short secret, the whole message is masked, however long."""

@@ -2,8 +2,6 @@
 
 # ruff: noqa: PTH117  # pathlib would normalize the paths
 
-from __future__ import annotations
-
 import os
 from typing import Any
 

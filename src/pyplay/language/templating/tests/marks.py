@@ -4,8 +4,6 @@
 debugging playbooks.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from jinja2 import Undefined

@@ -1,7 +1,5 @@
 """Tests on lists, sets, numbers and truth: subset, contains, all, any, nan, truthy."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests of text against regular expressions (Python's)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.language.templating.effects import pure

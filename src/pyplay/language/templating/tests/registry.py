@@ -1,7 +1,5 @@
 """All built-in tests by name, aliases included. Jinja's own come with the environment."""
 
-from __future__ import annotations
-
 from pyplay.language.templating.late import LateFunctions
 
 TESTS = LateFunctions(

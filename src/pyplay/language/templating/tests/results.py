@@ -1,15 +1,11 @@
 """Tests on registered results: changed, failed, skipped and so on."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import is_mapping, type_name
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 def _result(value: Any) -> Mapping[str, Any]:

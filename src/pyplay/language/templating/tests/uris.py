@@ -1,16 +1,10 @@
 """Tests of text for being a URI, URL or URN (RFC 3986, RFC 8141)."""
 
-from __future__ import annotations
-
-from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any, cast
-from urllib.parse import urlsplit
+from collections.abc import Iterable, Sequence
+from typing import Any, cast
+from urllib.parse import SplitResult, urlsplit
 
 from pyplay.language.templating.effects import pure
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from urllib.parse import SplitResult
 
 
 def _split(value: Any, schemes: Any) -> SplitResult | None:

@@ -1,18 +1,16 @@
 """The `version` test, and the parsers for the version formats that it supports."""
 
-from __future__ import annotations
-
 import operator
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
+
+lazy from packaging.version import InvalidVersion, Version
 
 from pyplay.base.semver import sort_key
 from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import short_repr
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 OPERATORS: Mapping[str, Callable[[Any, Any], bool]] = {
     **dict.fromkeys(("==", "=", "eq"), operator.eq),
@@ -99,8 +97,6 @@ def parse_semver(text: str) -> tuple[Any, ...]:
 
 def parse_pep440(text: str) -> object:
     """Return a Python version, which can be compared with others. Source: PEP 440."""
-    from packaging.version import InvalidVersion, Version  # noqa: PLC0415  # few playbooks compare such versions
-
     try:
         return Version(text)
     except InvalidVersion as error:

@@ -7,29 +7,23 @@ three-valued logic, so `unknown or true` is true. If `{% if %}` or `{% for %}` d
 unknown. So is all the text after it, unless the block has no other effect (see `has_only_output`).
 """
 
-from __future__ import annotations
-
 import functools
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2 import nodes
+from jinja2.compiler import Frame
 from jinja2.runtime import Macro
 from jinja2.utils import Namespace
 
 from pyplay.language.templating.compiler.calls import CallTable
 from pyplay.language.templating.compiler.codegen import NativeCodeGenerator
 from pyplay.language.templating.environment import Compiled, JinjaEnvironment, TemplateEnvironment
+from pyplay.language.templating.rendering import Renderer
 from pyplay.language.templating.undefined import Undefined, is_failed
 from pyplay.language.templating.unknowns.value import AFTER_APPLY, Unknown, UnknownUseError, unknown_in
 from pyplay.language.templating.values import text_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from jinja2.compiler import Frame
-
-    from pyplay.language.templating.rendering import Renderer
 
 _OPERATORS = (nodes.BinExpr, nodes.UnaryExpr, nodes.Compare, nodes.Concat, nodes.CondExpr, nodes.Getitem, nodes.Dict)
 _MUTATORS = frozenset({

@@ -7,14 +7,12 @@ unknown carries the value that the plan saw, and a preview renders templates wit
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextvars import ContextVar
 from enum import Enum, IntEnum
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.blocking import without_blocking
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 class Flaw(IntEnum):

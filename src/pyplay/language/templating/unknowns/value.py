@@ -3,9 +3,8 @@
 It can be passed around and stored in variables. Any other use raises UnknownUseError.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, NoReturn, Self, cast
+from collections.abc import Callable, Mapping
+from typing import Any, NoReturn, Self, cast
 
 from pyplay.base.diagnostics.errors import TemplateError
 from pyplay.base.diagnostics.model import Diagnostic, Origin
@@ -14,9 +13,6 @@ from pyplay.language.templating.lazy import RAW_LIST, RAW_MAP
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.undefined import Undefined
 from pyplay.language.templating.unknowns.present import Flaw, Present, Unset, assume
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 AFTER_APPLY = "(known after apply)"
 

@@ -1,33 +1,26 @@
 """A worker's handles on a fork server and on a warm process. Their methods block, so they run in threads."""
 
-from __future__ import annotations
-
 import errno
+import io
 import os
 import signal
 import socket
 import time
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
 from pyplay.base.source.name_facts import CHECKED
 from pyplay.plugins.isolation.channel import Channel, PluginPickler
 from pyplay.plugins.isolation.forking import Child, unwrap_outcome
-from pyplay.plugins.tasks.warm.replica import Update
-
-if TYPE_CHECKING:
-    import io
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.language.templating.templar import Templar
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.plugins.tasks.action_host import TaskHost
-    from pyplay.plugins.tasks.action_inputs import ActionInputs
-    from pyplay.plugins.tasks.warm.replica import Replica
-
+from pyplay.plugins.tasks.warm.replica import Replica, Update
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.plugins.loading.class_plugins import PluginFile
+lazy from pyplay.plugins.tasks.action_host import TaskHost
+lazy from pyplay.plugins.tasks.action_inputs import ActionInputs
 
 Work = tuple[Any, ...]
 LayerKey = tuple[int, int]

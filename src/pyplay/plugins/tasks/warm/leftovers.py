@@ -11,8 +11,6 @@ Code is watched in three degrees:
   and classes must not be replaced.
 """
 
-from __future__ import annotations
-
 import gc
 import itertools
 import locale
@@ -25,18 +23,14 @@ import sys
 import tempfile
 import threading
 from collections import deque
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
 from types import FunctionType, ModuleType, SimpleNamespace
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.portable import possible_descriptors
-from pyplay.plugins.loading.importer import ROOTS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Iterator, Mapping
-
-    from pyplay.plugins.loading.importer import Importer
+from pyplay.plugins.loading.importer import ROOTS, Importer
 
 _COLLECTIONS = "ansible_collections."
 _OWN_MODULES = ("ansible.", _COLLECTIONS, "pyplay.plugins.api.ansible.")

@@ -5,29 +5,23 @@ the calls of other hosts queue. But a plugin that waits, for its host or for a w
 So the pool looks at the CPU time that is used while calls queue, and grows until the core is busy.
 """
 
-from __future__ import annotations
-
 import asyncio
+import io
 import math
 import os
 from collections import deque
+from collections.abc import AsyncGenerator
 from contextlib import asynccontextmanager
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.portable import BusyClock
-from pyplay.plugins.tasks.warm.client import ForkServer, ProcessHandle
+from pyplay.plugins.tasks.warm.client import ForkServer, ProcessHandle, Work
+from pyplay.plugins.tasks.warm.replica import Replica
 from pyplay.tasks.deadline import uncounted
-
-if TYPE_CHECKING:
-    import io
-    from collections.abc import AsyncGenerator
-
-    from pyplay.plugins.isolation.threads import PluginThreads
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.plugins.tasks.action_host import TaskHost
-    from pyplay.plugins.tasks.warm.client import Work
-    from pyplay.plugins.tasks.warm.replica import Replica
+lazy from pyplay.plugins.isolation.threads import PluginThreads
+lazy from pyplay.plugins.loading.class_plugins import PluginFile
+lazy from pyplay.plugins.tasks.action_host import TaskHost
 
 _SPARE_PROCESSES = 4  # of a plugin, while another one is in use
 _REVIEW_SECONDS = 0.2

@@ -1,7 +1,5 @@
 """The main loop of a warm process, which runs the calls of one action plugin for one worker."""
 
-from __future__ import annotations
-
 import contextvars
 import io
 import os
@@ -11,9 +9,10 @@ import socket
 import sys
 import threading
 import time
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from jinja2 import TemplateError
 
@@ -21,25 +20,21 @@ from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.portable import BusyClock
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import Variables
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.plugins.api.ansible.utils.display import redirect
 from pyplay.plugins.api.variables import touched_variables
 from pyplay.plugins.isolation.channel import Channel, PluginPickler
 from pyplay.plugins.isolation.forking import Parent, attempt
+from pyplay.plugins.loading.class_plugins import LoadedPlugin, PluginFile
 from pyplay.plugins.tasks.action_call import PluginCall
 from pyplay.plugins.tasks.action_values import as_data, unknown_of
 from pyplay.plugins.tasks.plugin_code import PluginCode
 from pyplay.plugins.tasks.warm.leftovers import Leftovers
 from pyplay.tasks.contract.messages import Round
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.plugins.loading.class_plugins import LoadedPlugin, PluginFile
-    from pyplay.plugins.loading.environment import PluginEnvironment
-    from pyplay.plugins.tasks.action_inputs import ActionInputs
-    from pyplay.plugins.tasks.warm.replica import Replica
+lazy from pyplay.plugins.loading.environment import PluginEnvironment
+lazy from pyplay.plugins.tasks.action_inputs import ActionInputs
+lazy from pyplay.plugins.tasks.warm.replica import Replica
 
 _CPU_REPORT_SECONDS = 0.05
 

@@ -6,20 +6,18 @@ variable changes. It only has to be told how far to read, and which tasks have b
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
+from collections.abc import Callable, Sequence
+from typing import Any, NamedTuple, Protocol
+lazy import socket
 
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.config.options import RunOptions
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.variables.codec import ValueCodec
-    from pyplay.language.variables.manager import VariableManager
-    from pyplay.plugins.adapters.user_plugins import UserPlugins
-    from pyplay.tasks.run_mode import RunMode
+lazy from pyplay.base.config.options import RunOptions
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.base.source.vault import VaultSecrets
+lazy from pyplay.language.variables.codec import ValueCodec
+lazy from pyplay.language.variables.manager import VariableManager
+lazy from pyplay.plugins.adapters.user_plugins import UserPlugins
+lazy from pyplay.tasks.run_mode import RunMode
 
 
 class Replica(Protocol):

@@ -19,21 +19,18 @@ import os
 import selectors
 import signal
 import socket
+from collections.abc import Callable
 from contextlib import suppress
 from functools import cache
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.plugins.isolation.channel import Channel
 from pyplay.plugins.isolation.forking import kill_and_wait
+from pyplay.plugins.loading.class_plugins import PluginFile
 from pyplay.plugins.tasks.plugin_code import PluginCode
 from pyplay.plugins.tasks.warm.process import WarmProcess
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.plugins.loading.class_plugins import PluginFile
-    from pyplay.plugins.tasks.warm.replica import Replica
+lazy from pyplay.plugins.tasks.warm.replica import Replica
 
 _COMMON_SHIMS = ("plugins.action", "plugins.loader", "utils.display")
 

@@ -11,19 +11,21 @@ The plan holds the predicted steps, and each result has the actual ones. They ar
 change without an actual one is reported as "not applied", and an actual change without a planned one as "not shown".
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
+from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import Play, Task
+from pyplay.language.templating.conditional import ConditionResult
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.views import View, viewing
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.ledger.model import WATCHES, Key
-from pyplay.scheduler.context import Observer
+from pyplay.scheduler.context import Observer, RunContext, TemplarSource
 from pyplay.scheduler.selection import refreshes_inventory
 from pyplay.state.apply.controller.apply_totals import ApplyTotals, is_failed_trigger, is_performed_action
 from pyplay.state.apply.controller.changed_variables import ChangedVariables
@@ -49,20 +51,11 @@ from pyplay.state.plan.model.steps import WHOLE_TASK, HostStatus, Plan, Step, Ve
 from pyplay.state.plan.render.contradictions import halting_result
 from pyplay.state.plan.snapshot.replay_keys import ReplayOnly, UnrecordedQuestion
 from pyplay.state.recording.worker.attachments import steps_of
-from pyplay.tasks.contract.messages import TaskResult
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.conditional import ConditionResult
-    from pyplay.language.templating.templar import Templar
-    from pyplay.run.project import Project
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext, TemplarSource
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import Round
+from pyplay.tasks.contract.executor import StoppedTask
+from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.iterator import PlayIterator
 
 
 class ApplyObserver(Observer):

@@ -1,19 +1,13 @@
 """Count the changes and actions of an apply, for the last line of its summary."""
 
-from __future__ import annotations
-
 from collections import Counter
-from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, Resource
 from pyplay.state.plan.model.steps import Step, Verdict
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.approvals import Approvals
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.state.plan.model.approvals import Approvals
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class ApplyTotals:

@@ -4,10 +4,8 @@ Each result is a *baseline*. If the lookup later returns something else, the app
 `plan.snapshot.observations`.
 """
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source import inputs
@@ -15,9 +13,7 @@ from pyplay.language.playbook.addresses import Address
 from pyplay.language.templating.lookup_call import run_lookup
 from pyplay.state.plan.snapshot.observations import OBSERVED_LOOKUP, ObservedLookup, baseline_of
 from pyplay.state.plan.snapshot.replay import Replay
-
-if TYPE_CHECKING:
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 
 def take_baselines(project: Project) -> dict[str, str]:

@@ -6,13 +6,12 @@ The plan has used the old values. So the tasks that read those variables run unc
 If such a file, or one of included tasks, has changed and no task is known to have written it, its hosts stop.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -21,23 +20,19 @@ from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.yaml import load_file
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.places import search_path, subdirectory
 from pyplay.language.templating.lookups.search import find_file
 from pyplay.ledger.model import CONTROLLER
 from pyplay.scheduler.selection import refreshes_inventory
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.plan.snapshot.replay import Replay, disputed_lines
 from pyplay.state.recording.worker.attachments import steps_of
 from pyplay.tasks.contract.comparison import ComparisonRound
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.run.project import Project
-    from pyplay.scheduler.batch import Batch
-    from pyplay.state.apply.worker.unplanned import UnplannedTasks
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.tasks.contract.messages import Round, TaskResult
+from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.state.apply.worker.unplanned import UnplannedTasks
 
 
 class ChangedVariables:

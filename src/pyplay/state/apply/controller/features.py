@@ -1,15 +1,13 @@
 """What an apply records in the ledger besides its resources. Each class attaches one record to the apply."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.user import who_am_i
 from pyplay.ledger.kinds.applied import APPLIED, AppliedPlan
 from pyplay.ledger.kinds.host_record import edit_records, no_longer_rebuilt
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Transaction
+from pyplay.scheduler.context import Observer
 from pyplay.state.apply.controller.progress import ApplyFeature
 from pyplay.state.recording.controller.applied_actions import AppliedActions
 from pyplay.state.recording.controller.command_files import CommandFiles
@@ -23,10 +21,7 @@ from pyplay.state.recording.controller.unread_trees import UnreadTrees
 from pyplay.state.recording.controller.vanished import forget_vanished
 from pyplay.state.recording.worker.attachments import steps_of
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from pyplay.scheduler.context import Observer
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
 
 # ruff: noqa: D102  # `ApplyFeature` documents the hooks
 

@@ -1,18 +1,12 @@
 """Summarize the files that changed during an apply without a task reporting it. See the package `observe`."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from pyplay.report.shown import join_names
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.recording.worker.attachments import Attachments
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.state.recording.worker.attachments import Attachments
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 _MAX_PATHS = 10
 

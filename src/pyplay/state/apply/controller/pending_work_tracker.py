@@ -18,11 +18,9 @@ run's record lists the tasks whose changes were loaded. So an undo or a prune kn
 `UNIT` work comes only from removals. An apply clears it once the service has stopped.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Sequence
 from itertools import chain
-from typing import TYPE_CHECKING
 
 from pyplay.base.source.read_log import VARIABLE
 from pyplay.history.pending_work import (
@@ -35,8 +33,9 @@ from pyplay.history.pending_work import (
     task_key,
 )
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.ledger.kinds.run import amend
+from pyplay.run.pending_work.store import PendingStore
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.stack_names import playbook_name
 from pyplay.state.plan.model.steps import Verdict
@@ -48,20 +47,14 @@ from pyplay.state.recording.controller.pending_work import (
 )
 from pyplay.state.recording.worker.attachments import reads_of, steps_of
 from pyplay.state.recording.worker.item_recorder import contacts_host
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.console import Console
-    from pyplay.run.pending_work.store import PendingStore
-    from pyplay.run.project import Project
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.state.apply.controller.apply_observer import ApplyObserver
-    from pyplay.state.recording.controller.recorded_runs import Recording
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import Round, TaskResult
+from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.apply.controller.apply_observer import ApplyObserver
+lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.tasks.contract.executor import StoppedTask
 
 
 class PendingWorkTracker(PendingTracker):

@@ -14,37 +14,29 @@ A step's machine is `step.scope or host`. One machine may have several such name
 `_machine_id`, which is the same for all of them.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
-from pyplay.language.playbook.model import Block
-from pyplay.ledger.resources.model import Change
+from pyplay.language.playbook.model import Block, Play, Task
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.scheduler.dispatcher import LOST, run_quietly
 from pyplay.state.apply.worker.observations import may_follow_other_hosts, observations_of
+from pyplay.state.apply.worker.task_checks import ApplyOptions
 from pyplay.state.apply.worker.transfers import ALL_TRANSFERS, BUILT_TRANSFERS
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.forecast import OPAQUE, Effect, Forecast
-from pyplay.state.plan.model.steps import CONTROLLER, Verdict
+from pyplay.state.plan.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.state.plan.snapshot.replay import Replay
 from pyplay.state.recording.worker.attachments import steps_of
 from pyplay.tasks.contract.comparison import COMPARISON, Comparison, ComparisonRound, Mismatch
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.resources.model import Resource, ResourceId
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.apply.worker.task_checks import ApplyOptions
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.tasks.contract.messages import Round, TaskResult
+from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.scheduler.context import RunContext
+lazy from pyplay.scheduler.iterator import PlayIterator
 
 NAME = "Compare the host with the plan"
 _MAX_SHOWN = 10  # resources in one message

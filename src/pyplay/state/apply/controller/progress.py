@@ -8,37 +8,34 @@ refuses that. If a failed handler always stopped the prune, no apply could ever 
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Generator, Iterable, Sequence
 from contextlib import contextmanager
 from itertools import takewhile
-from typing import TYPE_CHECKING, NamedTuple, cast
+from typing import NamedTuple, cast
 
 from pyplay.base.dataclass import replace
+from pyplay.language.playbook.model import Play, Task
 from pyplay.resume.unfinished import RunProgress, unfinished_hosts
+from pyplay.run.console import Console
+from pyplay.run.project import Project
+from pyplay.scheduler.batch import Batch
+from pyplay.scheduler.context import Observer, RunContext
+from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.state import Phase
 from pyplay.state.apply.controller.pending_work_tracker import PendingWorkTracker
+from pyplay.state.lockout.login_guard import LoginGuard
 from pyplay.state.plan.model.basis import planned_hosts
+from pyplay.state.plan.model.removals import Removal
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.removal.api import Reverts, restricting_option
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterable, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.run.worker_session import WorkerSession
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer, RunContext
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.state.apply.controller.apply_observer import ApplyObserver
-    from pyplay.state.apply.controller.stale_plan import ApplyRecording
-    from pyplay.state.inspection.baseline_update import BaselineUpdate
-    from pyplay.state.lockout.login_guard import LoginGuard
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.state.plan.snapshot.revision import Revision
-    from pyplay.state.recording.controller.recorded_runs import Recording
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.run.worker_session import WorkerSession
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.apply.controller.apply_observer import ApplyObserver
+lazy from pyplay.state.apply.controller.stale_plan import ApplyRecording
+lazy from pyplay.state.inspection.baseline_update import BaselineUpdate
+lazy from pyplay.state.plan.snapshot.revision import Revision
+lazy from pyplay.state.recording.controller.recorded_runs import Recording
 
 
 class NewRevision(NamedTuple):

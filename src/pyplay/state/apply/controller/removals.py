@@ -6,23 +6,27 @@ prunes some orphans in each host's own batch, while it is drained. `removal.roll
 If anything is not as planned, they are left to the prune after all plays.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.run import amend
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import Key, Transaction
+from pyplay.ledger.store.sql import Ledger
+from pyplay.scheduler.batch import Batch
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.scheduler.iterator import PlayIterator
 from pyplay.state.apply.controller.progress import ApplyFeature, ApplyProgress
 from pyplay.state.apply.controller.replacement_progress import ReplacementProgress
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.plan.model.reports import key_of
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Plan, Verdict
 from pyplay.state.removal.api import (
     FAILED,
     Remover,
@@ -32,22 +36,9 @@ from pyplay.state.removal.api import (
     prune_batch,
     remove_old_resources,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.apply.controller.apply_observer import ApplyObserver
-    from pyplay.state.apply.controller.progress import ApplyProgress
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.state.recording.controller.recorded_runs import Recording
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.state.apply.controller.apply_observer import ApplyObserver
+lazy from pyplay.state.recording.controller.recorded_runs import Recording
 
 
 class Removals(ApplyFeature):

@@ -1,18 +1,12 @@
 """Track which replacements an apply has started, and on which hosts it failed. `removals` decides from that."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.state.recording.worker.attachments import steps_of
 from pyplay.state.recording.worker.trigger_history import TriggerHistory
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.plan.model.replacements import Replacement
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.state.plan.model.replacements import Replacement
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class ReplacementProgress:

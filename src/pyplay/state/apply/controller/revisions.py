@@ -4,34 +4,28 @@
 old revision. In it, `RollbackRemovals` reverts what the newer revisions added.
 """
 
-from __future__ import annotations
-
 import shlex
-from typing import TYPE_CHECKING, cast
+from collections.abc import Callable, Sequence
+from typing import cast
 
 from pyplay.history.findings import ROLLBACK, Finding
-from pyplay.ledger.kinds.run import RunFields, amend
+from pyplay.language.playbook.model import Task
+from pyplay.ledger.kinds.run import RunFields, RunRecord, amend
 from pyplay.ledger.revisions import add_contents, has_revision, save_revision
 from pyplay.run.stack_names import playbook_name
+from pyplay.scheduler.batch import Batch
 from pyplay.scheduler.bystanders import WithoutHosts
+from pyplay.scheduler.context import Observer
+from pyplay.scheduler.iterator import PlayIterator
 from pyplay.state.apply.controller.progress import ApplyFeature, NewRevision
 from pyplay.state.apply.controller.removals import BatchPrune, Removals
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.plan.model.steps import HostStatus
 from pyplay.state.recording.controller.releases import rollback_command
 from pyplay.state.recording.controller.revisions import expire_revisions
 from pyplay.state.removal.api import EARLY, LATE, Remover, Reverts, Slot, run_in_order
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.tasks.contract.messages import Round, TaskResult
+from pyplay.tasks.contract.messages import Round, TaskResult
 
 # ruff: noqa: D102  # `ApplyFeature` and `Observer` document the hooks
 

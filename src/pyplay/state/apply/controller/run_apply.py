@@ -3,47 +3,40 @@
 `apply_plan` has the steps. What an apply does with the ledger is divided into `FEATURES`, which attach to those steps.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from contextlib import nullcontext
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.inputs import view
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.locks import Locks
+from pyplay.run.console import Console
+from pyplay.run.project import Project
 from pyplay.scheduler.bystanders import WithoutHosts
+from pyplay.scheduler.context import Observer
 from pyplay.state.apply.controller import features
 from pyplay.state.apply.controller.apply_observer import ApplyObserver
 from pyplay.state.apply.controller.baselines import take_baselines
 from pyplay.state.apply.controller.progress import ApplyFeature, ApplyProgress, NewRevision
 from pyplay.state.apply.controller.removals import Removals, hosts_to_retry, hosts_with_removals
 from pyplay.state.apply.controller.revisions import Revisions, RollbackRemovals
-from pyplay.state.apply.controller.stale_plan import record_apply
+from pyplay.state.apply.controller.stale_plan import ApplyRecording, record_apply
 from pyplay.state.apply.controller.summary import write_summary
 from pyplay.state.apply.worker.apply_mode import ApplyMode
+from pyplay.state.apply.worker.task_checks import ApplyOptions
+from pyplay.state.lockout.login_guard import LoginGuard
 from pyplay.state.plan.model.approvals import Approvals
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.plan.render.secret_diffs import note_secret_files
 from pyplay.state.plan.snapshot.replay import Replay
 from pyplay.state.recording.controller.pending_work import loads_among
+from pyplay.state.recording.controller.recorded_runs import Recording
 from pyplay.state.recording.worker.task_reads import ReadLoggingMode
 from pyplay.state.removal.api import FAILED, Reverts
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.ledger.locks import Locks
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.state.apply.controller.stale_plan import ApplyRecording
-    from pyplay.state.apply.worker.task_checks import ApplyOptions
-    from pyplay.state.lockout.login_guard import LoginGuard
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.scheduler.run import LoadedPlaybook
 
 CONTRADICTED = 6
 """The exit code of an apply when a host or the ledger differs from the plan."""

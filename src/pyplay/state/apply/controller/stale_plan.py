@@ -8,11 +8,9 @@ can come between the check and the changes.
 `plan.ledger`, a `Basis`, holds the state of the ledger on which the plan was made.
 """
 
-from __future__ import annotations
-
+from collections.abc import Generator, Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager
 from itertools import chain
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import InventoryError
 from pyplay.ledger import machines
@@ -21,13 +19,16 @@ from pyplay.ledger.errors import StaleError
 from pyplay.ledger.kinds.applied import APPLIED
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.lock_names import resource_lock, scope_lock
+from pyplay.ledger.locks import Locks
 from pyplay.ledger.machine_records import recording_transaction
-from pyplay.ledger.model import CONTROLLER
+from pyplay.ledger.model import CONTROLLER, Key
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.store.trimming import trim
 from pyplay.report.shown import printable
 from pyplay.state.plan.model.basis import changes_by_others, planned_hosts, stale_reasons
 from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Basis, Plan
 from pyplay.state.recording.controller.hosts import hosts_of, resolve_intents
 from pyplay.state.recording.controller.last_changes import LastChanges
 from pyplay.state.recording.controller.last_declared import outdated_removals
@@ -42,15 +43,7 @@ from pyplay.state.recording.controller.opening import (
 from pyplay.state.recording.controller.pending_work import tasks_to_load
 from pyplay.state.recording.controller.recorded_runs import Recording, join_stack
 from pyplay.state.recording.controller.sources import lost_sources
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Iterator
-
-    from pyplay.ledger.locks import Locks
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Basis, Plan
+lazy from pyplay.run.project import Project
 
 
 class EarlyLocks(ExitStack):

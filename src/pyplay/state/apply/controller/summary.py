@@ -1,8 +1,6 @@
 """What an apply tells the user after its tasks: the stopped hosts, what was not applied or not planned, and totals."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
@@ -11,22 +9,17 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.location import in_checkout
 from pyplay.ledger.resources.model import Change
 from pyplay.report.shown import join_names, one_line
+from pyplay.run.console import Console
 from pyplay.state.apply.worker.task_checks import CAUSED_BY_PLAYBOOK
-from pyplay.state.plan.model.steps import HostStatus
+from pyplay.state.plan.model.steps import HostStatus, Plan, Step
 from pyplay.state.plan.render.contradictions import CONTRADICTION
 from pyplay.state.plan.render.plan_text import NO_CHANGES, pluralize, with_actions
 from pyplay.state.recording.controller.hosts import hosts_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.apply.controller.apply_observer import ApplyObserver
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.state.recording.controller.recorded_runs import Recording
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.apply.controller.apply_observer import ApplyObserver
+lazy from pyplay.state.recording.controller.recorded_runs import Recording
 
 _MAX_NAMED_TASKS = 6
 _CHANGES_BY_VERB = {

@@ -1,21 +1,14 @@
 """Find the changes that an apply has made although its plan did not show them. The summary lists them."""
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.resources.model import Change, ResourceId, kind_name
 from pyplay.state.apply.worker.transfers import unlisted_deletions, unlisted_files
-from pyplay.state.plan.model.steps import Expectation, Step, Verdict
+from pyplay.state.plan.model.steps import Expectation, Step, Transfer, Verdict
 from pyplay.state.plan.render.document import HIDDEN
 from pyplay.state.plan.render.plan_text import pluralize
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.state.plan.model.steps import Transfer
 
 _SIGNS = {Change.CREATE: "+", Change.REMOVE: "-"}
 

@@ -3,18 +3,13 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Generator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ResultView, is_list
 from pyplay.tasks.contract.values import variable
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.tasks.item_run import ItemRun
 
 
 @dataclass(slots=True, eq=False)

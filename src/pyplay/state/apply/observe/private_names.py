@@ -4,21 +4,14 @@ Only a value that looks like a token also becomes a secret of the run, since a l
 ordinary word, such as a domain's name, would garble all other output.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Callable, Sequence
+from collections.abc import Set as AbstractSet
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from pyplay.language.templating.secrecy.hidden import is_plain_word
-from pyplay.language.templating.secrets import Hidden
+from pyplay.language.templating.secrets import Hidden, SecretTexts
 from pyplay.remote.module_utils.no_log import MASK, texts_in
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from collections.abc import Set as AbstractSet
-
-    from pyplay.language.templating.secrets import SecretTexts
 
 _WORD = re.compile(r"[^\W_]+")
 _MIN_WITHIN_WORD = 4  # characters; a shorter value would be found in a name by chance

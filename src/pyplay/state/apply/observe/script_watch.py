@@ -3,12 +3,11 @@
 A script must run as it would without the watch, also on a host that has no Python. So no error here fails its task.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
+from collections.abc import AsyncGenerator
 from contextlib import asynccontextmanager, suppress
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
@@ -18,12 +17,8 @@ from pyplay.state.calls.protocol import observing_call
 from pyplay.state.recording.worker.claiming import machine_behind
 from pyplay.tasks.file_watch import FileWatch
 from pyplay.tasks.hand_over import LINUX
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator
-
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.remote import TaskRemote
+from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
 
 _END_SECONDS = 15  # the script may have rebooted the host, or changed its network
 

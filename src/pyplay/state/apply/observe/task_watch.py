@@ -6,16 +6,19 @@ here alters the task's status, its registered result or its notifications.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Literal, NamedTuple, cast
+from typing import Literal, NamedTuple, cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.claims import Report
 from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, Claim, Key, Observation
 from pyplay.ledger.resources.kept import without_text
+from pyplay.ledger.resources.model import Attributes, Resource
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.state.apply.observe.overlaps import Overlaps, may_meet_other_hosts
@@ -28,20 +31,12 @@ from pyplay.state.recording.worker.attachments import Attachments, LedgerNotes
 from pyplay.state.recording.worker.claim_metadata import naming_fields
 from pyplay.state.recording.worker.claiming import Claimant
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
-from pyplay.tasks.contract.messages import FileChange
+from pyplay.tasks.contract.messages import FileChange, TaskResult
 from pyplay.tasks.file_watch import FileWatch
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.ledger.resources.model import Attributes, Resource
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.tasks.parts import ItemParts, RunAction
-    from pyplay.tasks.remote import TaskRemote
-
+from pyplay.tasks.parts import ItemParts, RunAction
+from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 _MAX_DIFF_SIZE = 1 << 17  # if `max_diff_size` is larger or unlimited
 

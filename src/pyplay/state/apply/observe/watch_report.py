@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.ledger.model import Observation
 from pyplay.ledger.resources.entries import BadResourceError, resources_of
-
-if TYPE_CHECKING:
-    from pyplay.ledger.resources.model import Resource
+from pyplay.ledger.resources.model import Resource
 
 _MAX_FILES = 40_000  # all entries of two scans
 

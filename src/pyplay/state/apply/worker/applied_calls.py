@@ -6,13 +6,14 @@ but copying a tree makes one for each path. A call that the plan does not have i
 `unlisted_removals`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from itertools import takewhile
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.apply.worker.intents import ItemIntents
 from pyplay.state.apply.worker.observations import may_write_anywhere, planned_contents_of
 from pyplay.state.apply.worker.rechecks import Recheck
@@ -23,16 +24,9 @@ from pyplay.state.plan.model.steps import Call, Step, Verdict
 from pyplay.state.plan.model.values import may_become
 from pyplay.state.plan.render.contradictions import describe_mismatch, edited_lines, has_same_state
 from pyplay.state.predict.worker.probes import without_uncertain_values
-from pyplay.tasks.parts import RECHECK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.ledger.resources.model import ResourceId
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.item_outcome import HaltError
-    from pyplay.tasks.parts import RemoteCall, SendCall
+from pyplay.state.recording.worker.item_recorder import ItemRecorder
+from pyplay.tasks.item_outcome import HaltError
+from pyplay.tasks.parts import RECHECK, RemoteCall, SendCall
 
 
 class AppliedCalls:

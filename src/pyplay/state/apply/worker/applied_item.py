@@ -12,15 +12,15 @@ An item without a step, or with other arguments, is a contradiction, which stops
 restarts after the earlier tasks.
 """
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Mapping
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.variables.versions import ABSENT, VERSIONS
 from pyplay.ledger.resources.model import ResourceId
@@ -41,28 +41,21 @@ from pyplay.state.calls.transfers import dry_run, is_transfer
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.read_only_tasks import is_declared
 from pyplay.state.plan.model.removals import Status
-from pyplay.state.plan.model.steps import Ending, Expectation, HostStatus, Step, Verdict
+from pyplay.state.plan.model.steps import Ending, Expectation, HostStatus, Step, Transfer, Verdict
 from pyplay.state.plan.model.values import differences, to_stored
 from pyplay.state.plan.snapshot.observations import is_clock_read_again, is_made_by_lookup
 from pyplay.state.recording.worker.holding import HELD
 from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
-from pyplay.tasks.actions.base import ActionFailed, ActionRefused
+from pyplay.tasks.actions.base import ActionCall, ActionFailed, ActionRefused
 from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract import outcome
+from pyplay.tasks.interception import InterceptedRemote
 from pyplay.tasks.item_outcome import HaltError, ItemOutcome
 from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts
 from pyplay.tasks.predictions import LACKS
+from pyplay.tasks.remote import TaskRemote
 from pyplay.transport.shipping.call_status import CallState
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.state.lifecycle.item_rules import ItemRules
-    from pyplay.state.plan.model.steps import Transfer
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.interception import InterceptedRemote
-    from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.state.lifecycle.item_rules import ItemRules
 
 
 class AppliedItem:

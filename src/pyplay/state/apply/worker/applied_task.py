@@ -12,21 +12,26 @@ A task that the plan could not predict, such as one in an include with an unknow
 `exemption` says so (see `unplanned`).
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from contextlib import AbstractContextManager
+from typing import Any
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import Result, Variables
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.variables.store import Store
 from pyplay.language.variables.versions import VERSIONS, Versions
 from pyplay.state.apply.worker.applied_item import AppliedItem
 from pyplay.state.apply.worker.changed_reads import ReadTracker
 from pyplay.state.apply.worker.deviation_check import DeviationCheck
 from pyplay.state.apply.worker.later_stops import later_stop
+from pyplay.state.apply.worker.plan_exemption import PlanExemption
+from pyplay.state.apply.worker.rechecks import PlannedCalls
 from pyplay.state.apply.worker.rereads import registered_versions
 from pyplay.state.apply.worker.task_checks import ApplyOptions, TaskChecks
 from pyplay.state.lifecycle.item_rules import ItemRules
+from pyplay.state.lifecycle.triggers import TaskRunFactory
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.render.contradictions import halting_result
 from pyplay.state.recording.worker.attachments import Attachments, notes_of, steps_of
@@ -34,28 +39,17 @@ from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.state.recording.worker.task_recorder import TaskRecorder
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.outcome import without_internal_keys
+from pyplay.tasks.contract.uncertainty import Upcoming
 from pyplay.tasks.item_outcome import ItemOutcome
-from pyplay.tasks.loops import has_loop
+from pyplay.tasks.item_run import ItemRun
+from pyplay.tasks.loops import Loop, has_loop
 from pyplay.tasks.projections import TASK, project
 from pyplay.tasks.task_run import TaskHooks, TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterator, Sequence
-    from contextlib import AbstractContextManager
-
-    from pyplay.base.source.shapes import Result, Variables
-    from pyplay.language.variables.store import Store
-    from pyplay.state.apply.observe.task_watch import TaskWatch
-    from pyplay.state.apply.worker.plan_exemption import PlanExemption
-    from pyplay.state.apply.worker.rechecks import PlannedCalls
-    from pyplay.state.apply.worker.stopped_hosts import LostReads
-    from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
-    from pyplay.state.lifecycle.triggers import TaskRunFactory
-    from pyplay.state.plan.model.approvals import Approvals
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.contract.uncertainty import Upcoming
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.loops import Loop
+lazy from pyplay.state.apply.observe.task_watch import TaskWatch
+lazy from pyplay.state.apply.worker.stopped_hosts import LostReads
+lazy from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
+lazy from pyplay.state.plan.model.approvals import Approvals
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 
 class AppliedTask(TaskHooks):

@@ -10,13 +10,14 @@
 `begin` gets each round first, and keeps those two kinds for `task_run`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import Task
+from pyplay.language.templating.read_hook import Call
 from pyplay.state.apply.observe.overlaps import Overlaps
 from pyplay.state.apply.observe.task_watch import TaskWatch
 from pyplay.state.apply.worker.applied_task import AppliedTask
@@ -25,26 +26,19 @@ from pyplay.state.apply.worker.plan_exemption import PlanExemption, read_in_appl
 from pyplay.state.apply.worker.rechecks import PlannedCalls
 from pyplay.state.apply.worker.skipped_task import skipped_task
 from pyplay.state.apply.worker.stopped_hosts import LostReads
-from pyplay.state.apply.worker.task_checks import compared_plan
+from pyplay.state.apply.worker.task_checks import ApplyOptions, compared_plan
 from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
 from pyplay.state.plan.model.approvals import Approvals
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract.comparison import ComparisonRound
+from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.contract.uncertainty import UncheckedRound
 from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.read_hook import Call
-    from pyplay.state.apply.worker.task_checks import ApplyOptions
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.contract.messages import Round
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 
 class ApplyMode(RunMode):

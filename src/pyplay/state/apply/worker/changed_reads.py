@@ -13,20 +13,17 @@ from __future__ import annotations
 import base64
 import json
 import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice, zip_longest
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.shortening import common_start
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.variables.read_watch import host_of, watched
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.variables.store import Store
+lazy from pyplay.language.playbook.model import Task
+lazy from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.variables.store import Store
 
 _IDENTIFYING_KEYS = ("path", "mount")  # of the elements of a list, such as the files that `find` returns
 _MAX_PATH = 200

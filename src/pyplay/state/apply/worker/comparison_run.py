@@ -17,16 +17,19 @@ from __future__ import annotations
 
 import base64
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, NamedTuple, cast
+from typing import Any, NamedTuple, cast
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.base.source.shapes import JsonObject
 from pyplay.language.playbook.addresses import Address
+from pyplay.language.playbook.model import Task
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.machines import MIXED, is_other_machine, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT, SENT_FILES
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.apply.worker.device_commands import changed_commands, configures_device
 from pyplay.state.apply.worker.observations import (
     Observation,
@@ -41,25 +44,17 @@ from pyplay.state.calls.direct_mode import DirectAccess
 from pyplay.state.calls.examine import Terms, examine, is_world_readable
 from pyplay.state.calls.protocol import observing_call
 from pyplay.state.inspection.by_name import read_by_name
+from pyplay.state.plan.model.steps import Plan, Step
 from pyplay.state.plan.render.contradictions import edited_lines, halting_result
 from pyplay.state.plan.render.document import HIDDEN
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.actions.registry import action_of
-from pyplay.tasks.contract.comparison import COMPARISON, Comparison, Mismatch
+from pyplay.tasks.contract.comparison import COMPARISON, Comparison, ComparisonRound, Mismatch
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.outcome import add_standard_keys
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.resources.model import Resource, ResourceId
-    from pyplay.state.plan.model.approvals import Approvals
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.tasks.contract.comparison import ComparisonRound
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.tasks.task_run import TaskRun
+from pyplay.tasks.remote import TaskRemote
+from pyplay.tasks.task_run import TaskRun
+lazy from pyplay.state.plan.model.approvals import Approvals
 
 _CANNOT_PROBE = (AuthorError, BecomeError, HostUnreachable, RunnerError)
 _MAX_DIFFS = 3

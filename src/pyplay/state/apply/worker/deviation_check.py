@@ -20,17 +20,26 @@ A `set_fact` passes the three values on: `DeviationCheck.versions` yields them f
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from enum import Enum
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, Variables, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.views import VIEW, View, viewing
 from pyplay.language.variables.versions import Versions
-from pyplay.state.apply.worker.changed_reads import both_values, changed_condition_line, relevant, source_of
+from pyplay.state.apply.worker.changed_reads import (
+    ChangedRead,
+    ReadTracker,
+    both_values,
+    changed_condition_line,
+    relevant,
+    source_of,
+)
 from pyplay.state.plan.model.steps import WHOLE_TASK
 from pyplay.state.plan.model.values import differences, is_known, to_stored
 from pyplay.state.plan.render.arguments import SUBJECTS
@@ -40,15 +49,8 @@ from pyplay.state.recording.worker.item_recorder import contacts_host, replay_ke
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.keywords import FalseCondition, delegate_of, first_false
 from pyplay.tasks.loops import evaluate_loop, has_loop
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Variables
-    from pyplay.language.templating.templar import Templar
-    from pyplay.state.apply.worker.changed_reads import ChangedRead, ReadTracker
-    from pyplay.state.plan.model.approvals import Approvals
-    from pyplay.tasks.task_run import TaskRun
+from pyplay.tasks.task_run import TaskRun
+lazy from pyplay.state.plan.model.approvals import Approvals
 
 type Mask = Callable[[str], str]
 

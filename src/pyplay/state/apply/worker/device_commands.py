@@ -15,42 +15,34 @@ A probe appends one more mapping to the module's diffs. `_prediction` returns it
 - DEVICE_STATE, REPLACED: checksums of the state that the module found, and of the diff of an HTTP PUT.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.state.calls.examine import Terms, examine
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.render.contradictions import halting_result
 from pyplay.state.plan.snapshot.extra_files import plugin_source
 from pyplay.state.predict.worker.probes import content_diffs
-from pyplay.state.recording.worker.item_recorder import contacts_host
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
+from pyplay.tasks.context import RemoteRequest, TaskContext
 from pyplay.tasks.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, MAY_SAVE, REPLACED, REQUESTS
 from pyplay.tasks.item_outcome import HaltError
+from pyplay.tasks.parts import RemoteCall, RunAction, SendCall
+from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.plugins.network.device import Device
+lazy from pyplay.state.apply.worker.plan_exemption import PlanExemption
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.plugins.network.device import Device
-    from pyplay.state.apply.worker.plan_exemption import PlanExemption
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.parts import RemoteCall, RunAction, SendCall
-    from pyplay.tasks.remote import TaskRemote
-
-    Diffs = Sequence[Mapping[str, Any]]
-    """A module's own diffs, followed by the prediction of `plugins.network.probing`."""
+type Diffs = Sequence[Mapping[str, Any]]
+"""A module's own diffs, followed by the prediction of `plugins.network.probing`."""
 
 _MAX_SHOWN = 10  # commands of each side
 _SECTION = re.compile(r"(interface|router|vlan|vrf|line|route-map|class-map|policy-map|ip(v[46])? access-list) ")

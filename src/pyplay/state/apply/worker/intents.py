@@ -12,11 +12,10 @@ With look-ahead, a call is sent before the host's earlier tasks have ended, and 
 allowed only where the host will show afterwards whether it ran, as with a file that gets a known, new content.
 """
 
-from __future__ import annotations
-
+from collections.abc import Awaitable, Iterable
 from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
@@ -27,17 +26,13 @@ from pyplay.ledger.resources.model import Resource, text_digest
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.plan.model.steps import Call, Step, Verdict
 from pyplay.state.recording.worker.claiming import may_manage
+from pyplay.tasks.context import TaskContext
 from pyplay.tasks.lookahead.guard import is_ahead
+from pyplay.tasks.parts import RemoteCall
 from pyplay.tasks.task_run import NO_GATE
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Iterable
-
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.lookahead.pipelines import CallPosition
-    from pyplay.tasks.parts import RemoteCall
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.tasks.lookahead.pipelines import CallPosition
 
 _CALLS_PER_WRITE = 32  # the files of a tree whose intents share one wait for the disk
 _NO_CONTENT = text_digest("")

@@ -6,31 +6,24 @@ first checks the rest of the play. `LaterTasks` lists those tasks in the control
 worker.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.language.variables.store import Store
 from pyplay.language.variables.versions import VERSIONS
 from pyplay.scheduler.selection import flushes_handlers
 from pyplay.state.apply.worker.changed_reads import ReadTracker, is_only_volatile
 from pyplay.state.apply.worker.deviation_check import DeviationCheck
 from pyplay.state.apply.worker.plan_exemption import PlanExemption
+from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.contract.uncertainty import Upcoming, as_unchecked
 from pyplay.tasks.task_run import TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.variables.store import Store
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.apply.worker.task_checks import TaskChecks
-    from pyplay.tasks.contract.messages import Round
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.state.apply.worker.task_checks import TaskChecks
 
 
 class LaterTasks:

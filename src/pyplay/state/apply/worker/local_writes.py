@@ -3,25 +3,20 @@
 From that log, `plan.snapshot.own_writes` tells whether a changed file of the project is the apply's own work.
 """
 
-from __future__ import annotations
-
 import posixpath
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable
+from typing import Any
 
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.read_hook import Call
 from pyplay.ledger.model import CONTROLLER
 from pyplay.state.plan.snapshot.extra_files import strings_in
 from pyplay.state.plan.snapshot.own_writes import writing
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.templating.read_hook import Call
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.parts import RunAction
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.tasks.parts import RunAction
 
 
 async def logged_action(log: str, recorder: ItemRecorder, proceed: RunAction, call: ActionCall) -> Result:

@@ -9,20 +9,15 @@ example. The user has approved changes to that state, so an apply reads the reso
 from __future__ import annotations
 
 import glob
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any, NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
-from pyplay.ledger.resources.model import Change, resource_name
+from pyplay.ledger.resources.model import Change, Resource, ResourceId, resource_name
 from pyplay.state.plan.model.compared import ignored_attributes, without
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Call, HostPlan, Step, Verdict
 from pyplay.state.plan.render.contradictions import added_lines, other_change_line, state_differences
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-
-    from pyplay.ledger.resources.model import Resource, ResourceId
-    from pyplay.state.plan.model.steps import Call, HostPlan, Step
 
 _EXISTS = "exists"  # the only attribute of a path that decides whether a command runs
 

@@ -4,27 +4,22 @@ The controller says which tasks and variables the plan could not predict (see `u
 variable, a rewritten file or a lookup with a new result is known only while its templates are rendered.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Collection, Generator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.templating.read_hook import Call, read_plainly
+from pyplay.language.templating.scope import Scope
 from pyplay.language.variables.read_watch import watched
 from pyplay.state.apply.worker.local_writes import logged_lookup
 from pyplay.state.plan.snapshot.observations import current_result, tells_time, was_rewritten
 from pyplay.state.plan.snapshot.replay import disputed_lines
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Mapping
-
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.templar import Templar
 
 _WATCHING: ContextVar[PlanExemption | None] = ContextVar("exemption", default=None)
 

@@ -6,28 +6,24 @@ nothing, and is not made. Any other answer is ignored, and the real call decides
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable, Mapping, Sequence
+from typing import NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.codec import portable_arguments
+from pyplay.ledger.resources.model import Resource
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.calls.read_ahead import ExpectedCall, ReadAhead, may_read_ahead
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.recording.worker.item_recorder import uses_result
+from pyplay.tasks.item_run import ItemRun
 from pyplay.tasks.lookahead.early_answers import is_settled_by_check_mode
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.approvals import Approvals
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.parts import RemoteCall
-    from pyplay.transport.shipping.client import RunnerClient
-    from pyplay.transport.shipping.module_call import ModuleCall
-    from pyplay.transport.shipping.result import CallResult
+from pyplay.tasks.parts import RemoteCall
+from pyplay.transport.shipping.module_call import ModuleCall
+from pyplay.transport.shipping.result import CallResult
+lazy from pyplay.state.plan.model.approvals import Approvals
+lazy from pyplay.transport.shipping.client import RunnerClient
 
 _RECHECK = Terms(identify=True)
 

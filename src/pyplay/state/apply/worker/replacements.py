@@ -1,9 +1,5 @@
 """Begin a planned replacement in a worker: check that it is still due, and perhaps remove the old resources."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.model import WATCHES
@@ -11,10 +7,9 @@ from pyplay.state.calls.direct_mode import DirectAccess
 from pyplay.state.plan.model.removals import RemovalAnswer, Status
 from pyplay.state.plan.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.state.plan.model.steps import Step, Verdict
-
-if TYPE_CHECKING:
-    from pyplay.state.lifecycle.item_rules import ItemRules
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.lifecycle.item_rules import ItemRules
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.removal.execute.remove_replaced import remove_replaced
 
 
 async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step) -> RemovalAnswer | None:
@@ -44,8 +39,6 @@ async def begin_replacement(recorder: ItemRecorder, rules: ItemRules, step: Step
         replacement = replace(replacement, forced=False, reapplied=frozenset())
     removed = None
     if replacement.removes_first and replacement.removals:
-        from pyplay.state.removal.execute.remove_replaced import remove_replaced  # noqa: PLC0415  # rarely needed
-
         # Another host may have recorded a resource in a cloud or a database server. Only that host's machine gets the
         # recorded arguments.
         machine = replacement.removals[0].machine

@@ -18,24 +18,19 @@ time after a possible change, as when it measures a duration. Its apply uses its
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Result, ResultView, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.variables.versions import ABSENT, Versions
 from pyplay.state.apply.worker.changed_reads import ChangedRead, differences_of, differing_paths, identity_of
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.values import Pending
 from pyplay.state.plan.snapshot.observations import prints_time
 from pyplay.tasks.contract.outcome import without_internal_keys
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from pyplay.base.source.shapes import Result, ResultView
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.plan.model.steps import Step
 
 _SPACE = r"(size_available|(block|inode)_(available|used))"
 _VOLATILE = re.compile(

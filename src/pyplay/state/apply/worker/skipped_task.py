@@ -3,28 +3,21 @@
 See `predict.controller.host_dependencies`.
 """
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import Result
+from pyplay.language.playbook.model import Task
 from pyplay.state.plan.model.values import to_stored
-from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
 from pyplay.state.recording.worker.task_recorder import RecordedTask
+from pyplay.tasks.actions.base import ActionCall
+from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract import outcome
-from pyplay.tasks.parts import ItemParts
+from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts
 from pyplay.tasks.task_run import TaskRun
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.plan.model.approvals import Approvals
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.parts import RunAction, RunAttempts
-    from pyplay.tasks.run_mode import RunnableTask
+lazy from pyplay.state.plan.model.approvals import Approvals
+lazy from pyplay.tasks.run_mode import RunnableTask
 
 
 def skipped_task(context: TaskContext, task: Task, host: str, approvals: Approvals) -> RunnableTask:

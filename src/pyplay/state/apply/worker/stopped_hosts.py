@@ -8,24 +8,18 @@ must not drop it. The balancer stops too, and keeps its file.
 `LostReads` watches one task.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.language.templating.scope import Scope
 from pyplay.language.variables.read_watch import ALL_NAMES, host_of, watched
 from pyplay.state.plan.model.set_variables import SetVariables, add_set_variables
 from pyplay.state.plan.model.steps import HostPlan, Plan
 from pyplay.state.plan.model.traits import PLAY_HOSTS
+from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.contract.uncertainty import as_unchecked
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.language.templating.templar import Templar
 
 
 class StoppedHosts:

@@ -10,29 +10,25 @@ plan. `TaskChecks` decides what follows:
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.state.apply.worker.changed_reads import ReadTracker, are_caused_by_playbook, explanation, source_of
 from pyplay.state.plan.render.contradictions import halting_result
 from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.item_outcome import HaltError
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.state.apply.observe.task_watch import TaskWatch
-    from pyplay.state.apply.worker.plan_exemption import PlanExemption
-    from pyplay.state.apply.worker.rechecks import PlannedCalls
-    from pyplay.state.apply.worker.rereads import Reread
-    from pyplay.state.apply.worker.stopped_hosts import LostReads
-    from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
-    from pyplay.state.plan.model.approvals import Approvals
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.remote import TaskRemote
-    from pyplay.tasks.task_run import TaskRun
+lazy from pyplay.state.apply.observe.task_watch import TaskWatch
+lazy from pyplay.state.apply.worker.plan_exemption import PlanExemption
+lazy from pyplay.state.apply.worker.rechecks import PlannedCalls
+lazy from pyplay.state.apply.worker.rereads import Reread
+lazy from pyplay.state.apply.worker.stopped_hosts import LostReads
+lazy from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
+lazy from pyplay.state.plan.model.approvals import Approvals
+lazy from pyplay.state.plan.model.steps import Plan, Step
+lazy from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.tasks.task_run import TaskRun
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

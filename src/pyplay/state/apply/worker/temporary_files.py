@@ -1,18 +1,13 @@
 """Omit from an applied step what it has written below a path of `tempfile`, so that the ledger does not record it."""
 
-from __future__ import annotations
-
 import posixpath
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.traits import TEMPORARY_PATH
 from pyplay.state.plan.model.values import Pending
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 def without_temporary_files(done: Step, planned: Step) -> Step:

@@ -5,21 +5,15 @@ first task, and again right before the real call. A difference stops the host if
 it. Any other is named in the summary (see `controller.unshown_changes`).
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Mapping, Sequence
 
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.apply.worker.task_checks import call_of
 from pyplay.state.calls.transfers import dry_run
+from pyplay.state.plan.model.steps import Step, Transfer
 from pyplay.state.plan.render.document import HIDDEN
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from pyplay.state.plan.model.steps import Step, Transfer
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.remote import TaskRemote
 
 # `preflight` lists these among the resources that a comparison excludes on a machine.
 ALL_TRANSFERS = ResourceId("transfer", "all")

@@ -4,28 +4,21 @@ A loop over an unknown list has no planned calls to compare. So each such call i
 remove what the plan shows as removed, if only in a preview, and what this apply has created.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
-from pyplay.ledger.resources.model import Change, kind_name, resource_name
-from pyplay.state.calls.examine import Terms, examine
+from pyplay.ledger.resources.model import Change, Resource, kind_name, resource_name
+from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.values import differences, is_known, to_stored
 from pyplay.state.recording.worker.claiming import may_destroy, may_manage
 from pyplay.state.recording.worker.protection import destruction_of
-
-if TYPE_CHECKING:
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.calls.examine import Finding
-    from pyplay.state.plan.model.approvals import Approvals
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.parts import RemoteCall
+from pyplay.tasks.parts import RemoteCall
+lazy from pyplay.state.plan.model.approvals import Approvals
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
 
 
 class UnlistedRemovals:

@@ -18,29 +18,22 @@ read the variables they set. All other tasks on the host are still checked, and 
 `UncheckedRound`. There, `plan_exemption` decides about one task.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterator, Sequence
 from itertools import chain, dropwhile
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
-from pyplay.language.playbook.model import Block
+from pyplay.language.playbook.model import Block, Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.state import Frame, HostState, Phase
 from pyplay.state.apply.worker.plan_exemption import IN_HOSTVARS
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, UncheckedRound
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.tasks.contract.messages import Round, TaskResult
 
 
 class UnplannedTasks:

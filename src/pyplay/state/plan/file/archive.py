@@ -7,8 +7,6 @@ that a wrong key or a newer format gets an error of its own.
 Within this module, DecryptionError stands for any tampering.
 """
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import json
@@ -16,16 +14,14 @@ import os
 import tempfile
 import zipfile
 import zlib
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source.paths import is_file
 from pyplay.base.source.shapes import is_map
 from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionError, Key
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
 
 FORMAT = "pyplay-plan"
 FORMAT_VERSION = 10

@@ -4,15 +4,11 @@
 machine, where the passwords and keys are elsewhere. So its own options for those replace the saved ones.
 """
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from pyplay.run.request import RunRequest
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 PASSWORD_OPTIONS = (
     {"ask_pass", "connection_password_file"},

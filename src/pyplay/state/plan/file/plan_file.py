@@ -5,25 +5,21 @@ decodes. `plan` has what an apply needs. Passwords for hosts and vaults are omit
 again. `archive` encrypts and signs both.
 """
 
-from __future__ import annotations
-
 import datetime as dt
 import hashlib
 import os
 import pwd
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
+from pyplay.base.user_key import Key
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.state.plan.file.archive import UPGRADE, plan_file_error, read_archive, write_archive
 from pyplay.state.plan.model.codec import decode, encode
 from pyplay.state.plan.model.overview import NO_OVERVIEW
+from pyplay.state.plan.model.records import Proposal
 from pyplay.state.plan.snapshot.view import secret_variables
-
-if TYPE_CHECKING:
-    from pyplay.base.user_key import Key
-    from pyplay.state.plan.model.records import Proposal
-    from pyplay.state.plan.model.schema import PlanDocument
+lazy from pyplay.state.plan.model.schema import PlanDocument
 
 _WITH_DIFF = "with_diff"  # the key of the document's variant that has the text of private files
 

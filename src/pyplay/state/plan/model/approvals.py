@@ -7,20 +7,14 @@ then chooses by the arguments.
 Steps are indexed by their stable address, so the copies of an included task are found together.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import takewhile
-from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.state.plan.model.steps import WHOLE_TASK, HostPlan, HostStatus, Plan, Step, Verdict
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Attempt
+lazy from pyplay.language.playbook.model import Attempt
 
 _SETTINGS = re.compile(r"^/etc/|/\.|(\.sh|\.env|rc)$")
 """Matches the files that configure a machine or a login, such as `~/.bashrc`, and the scripts that those may source."""

@@ -11,28 +11,22 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
+from collections.abc import Collection, Container, Iterator, Mapping, Sequence
 from itertools import chain
 from operator import attrgetter
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import cause_of, is_put_back
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.prefetch import in_groups, prefetched
-from pyplay.ledger.resources.model import Change, kind_name
+from pyplay.ledger.resources.model import Change, Resource, kind_name
 from pyplay.ledger.selection import Entries, Selection
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import key_of
-from pyplay.state.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, Versions, may_keep_content
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Container, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Call
+from pyplay.state.plan.model.steps import Call, HostPlan, HostStatus, Plan, Step, Verdict, Versions, may_keep_content
 
 _verdict = attrgetter("verdict")
 

@@ -8,8 +8,6 @@ Decoding recreates `Trusted` strings, whose templates may be rendered. Text must
 signature has been verified.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import datetime as dt
 import json

@@ -4,20 +4,14 @@ An automatic upgrade changes a package's `version`. That makes no difference to 
 stops no apply. A later task that reads the version from a registered result has its own check.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.drift import is_pinned, watched_attributes, watched_groups
-from pyplay.ledger.resources.model import FILE_CONTENT, Change
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.ledger.resources.model import Attributes, Resource
-    from pyplay.state.plan.model.steps import Call
+from pyplay.ledger.resources.model import FILE_CONTENT, Attributes, Change, Resource
+lazy from pyplay.state.plan.model.steps import Call
 
 
 def ignored_attributes(call: Call, resource: Resource) -> set[str]:

@@ -4,18 +4,13 @@ In `when: [result.rc == 0, enabled]`, the first condition is unknown if the plan
 could not continue from there. A plan does, because a false `enabled` skips the task whatever the command returns.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Sequence
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError
 from pyplay.tasks.keywords import FalseCondition, first_false
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.language.templating.templar import Templar
+lazy from pyplay.language.templating.templar import Templar
 
 
 def evaluate_conditions(

@@ -13,16 +13,14 @@ whose file looks right, but which follows a command, is in the forecast and not 
 from __future__ import annotations
 
 import posixpath
+from collections.abc import Container, Iterable, Iterator, Mapping
 from functools import cached_property
 from itertools import count, islice
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable, Iterator, Mapping
 
 
 class Author(NamedTuple):

@@ -5,15 +5,12 @@ Only a plan's document uses this data, so a plan file does not store it with the
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.scheduler.rollout import Rollout
+lazy from pyplay.scheduler.rollout import Rollout
 
 
 class PlannedPlay(NamedTuple):

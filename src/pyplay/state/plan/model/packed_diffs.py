@@ -4,15 +4,10 @@ Each diff has the whole text, before and after. These texts are cut into chunks,
 content of the lines decides where a chunk ends, so an edit alters only the chunks that it touches.
 """
 
-from __future__ import annotations
-
 import sys
 import zlib
-from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 Diff = Mapping[str, Any]
 

@@ -10,31 +10,23 @@ There are three kinds of evidence, and `changed_when: false` alone is not enough
 - it has `changed_when: false`, and its command line confirms that (see `only_reads`).
 """
 
-from __future__ import annotations
-
 import difflib
 import posixpath
 import re
 import shlex
+from collections.abc import Collection, Iterator, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ModuleOptions, is_list
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.state.plan.model import traits
 from pyplay.tasks.keywords import flag
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from pyplay.base.config.settings import Settings
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-
+lazy from pyplay.base.config.settings import Settings
+lazy from pyplay.language.templating.templar import Templar
 
 _READERS = frozenset({
     "[", "arch", "basename", "cat", "cmp", "cut", "dirname", "dpkg-query", "egrep", "fgrep", "getconf", "getenforce",

@@ -7,7 +7,8 @@ format: a class may move or be renamed, but they must stay. A new field needs a 
 from __future__ import annotations
 
 import dataclasses
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.model import Origin
@@ -46,11 +47,7 @@ from pyplay.state.plan.model.steps import (
     Verdict,
     Versions,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.state.plan.model.schema import PlanDocument
+lazy from pyplay.state.plan.model.schema import PlanDocument
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -9,20 +9,16 @@ The package `removal` makes and carries out these values. They are defined here 
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.ledger.model import ACTION
+from pyplay.base.source.shapes import JsonObject
+from pyplay.ledger.model import ACTION, Claim, Key, LedgerEntry
+from pyplay.ledger.resources.model import Attributes, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes, ResourceId
 
 IS_PUBLIC = "_is_public"
 """The key of a removal's diff that says whether the file is world-readable."""

@@ -6,13 +6,11 @@ Its `Replacement` adds that the old one is removed, and whether before or after.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import dataclass
 from pyplay.ledger.resources.model import Change, ResourceId
-
-if TYPE_CHECKING:
-    from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.state.plan.model.removals import Removal
 
 CREATE_FIRST = "create_before_destroy"
 SPREAD_FROM = "spread_from"

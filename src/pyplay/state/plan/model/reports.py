@@ -7,28 +7,21 @@ and its route.
 A step that cannot be undone, such as a command, gets a report too, although it has no resource (`action_report`).
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.ledger.claims import Report
-from pyplay.ledger.codec import portable_arguments
+from pyplay.ledger.codec import RowCodec, portable_arguments
 from pyplay.ledger.drift import is_pinned, watched_attributes
 from pyplay.ledger.location import path_in_project
 from pyplay.ledger.model import ACTION, IDENTITY, SECRET_TEXT, SELECTOR, Claim, Key
 from pyplay.ledger.resources.bounds import sources_of_implied
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.state.plan.model.steps import Call
+from pyplay.state.plan.model.steps import Basis, Call, Step
 from pyplay.state.plan.model.traits import PATH_IN_COMMAND, paths_in, restarts
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.state.plan.model.steps import Basis, Step
 
 
 def key_of(host: str, step: Step, resource: Resource) -> Key:

@@ -1,16 +1,9 @@
 """What a plan knows about whether `pyplay undo` can revert a change."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, Resource
 from pyplay.state.plan.model.traits import restarts
-
-if TYPE_CHECKING:
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.steps import Plan, Step
+lazy from pyplay.state.plan.model.steps import Plan, Step
 
 
 def why_irreversible(resource: Resource) -> str:

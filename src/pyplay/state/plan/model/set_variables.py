@@ -1,14 +1,8 @@
 """Note which facts and variables the tasks of each host set, in a plan and in its apply."""
 
-from __future__ import annotations
+from collections import Counter, defaultdict
 
-from collections import Counter
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections import defaultdict
-
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 _LAYERS = ("set_facts", "include_vars")
 

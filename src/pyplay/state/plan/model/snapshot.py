@@ -9,16 +9,14 @@ This is the data that a plan file stores. The package `plan.snapshot` records an
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Iterator, Mapping
 from dataclasses import field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
+lazy import datetime as dt
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source.inputs import PASSWORD
-
-if TYPE_CHECKING:
-    import datetime as dt
-    from collections.abc import Iterator, Mapping
 
 STAT, LISTING, CONTENT, IS_LINK = "stat", "listdir", "content", "islink"
 OF_PATHS = (STAT, LISTING, CONTENT, IS_LINK, "readlink", "realpath", "ismount")

@@ -11,26 +11,21 @@ A plan that was made with a ledger also has a `Basis`: the state of the ledger o
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import CONTROLLER as CONTROLLER  # noqa: PLC0414  # re-exported for `Step.scope`
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.plan.model.overview import NO_OVERVIEW, Overview
 from pyplay.state.plan.model.removals import Orphans
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
-    from pyplay.history.pending_work import PendingWork
-    from pyplay.ledger.checkout import Checkout
-    from pyplay.ledger.resources.model import Resource, ResourceId
-    from pyplay.state.plan.model.replacements import Replacement
-
+lazy from pyplay.history.pending_work import PendingWork
+lazy from pyplay.ledger.checkout import Checkout
+lazy from pyplay.state.plan.model.replacements import Replacement
 
 WHOLE_TASK = -1
 """The `item` of a step that represents a whole loop whose items are unknown."""

@@ -5,23 +5,17 @@ may do to later ones. A `stat` changes nothing, a `copy` at most its `dest`, and
 from the action's row in `language.playbook.action_table`, which `traits_of` returns.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.prefixes import BUILTIN_COLLECTION, POSIX_COLLECTION
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ModuleOptions, is_list
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.language.templating.unknowns.value import AFTER_APPLY, Unknown
 from pyplay.state.plan.model.forecast import OPAQUE, Effect, Forecast, first_cause
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
 
 TEXT_OPTIONS = frozenset({"content", "line", "value", "values", "block", "replace", "regexp", "search_string", "job"})
 """The options of a module that hold text of its file."""

@@ -7,15 +7,12 @@ hidden, such as a crontab's variables, and comments. Source: crontab(5), sudoers
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Container
+from typing import NamedTuple
 
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.plan.render.commands import shown_arguments, shown_command
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Container
-
-    from pyplay.ledger.resources.model import ResourceId
 
 _JOB_NAME = "#Ansible: "  # the module `cron` writes a job's name into a comment, and disables a job with a `#`
 _UNKNOWN = re.escape(AFTER_APPLY)

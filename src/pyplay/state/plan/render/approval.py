@@ -4,20 +4,14 @@ Only the whole word `yes` approves, so a stray key changes nothing. Commands cal
 any host. A CI job without `--auto-approve` thus fails at once, and not after all the planning.
 """
 
-from __future__ import annotations
-
 import sys
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.diagnostics.errors import AuthorError, OptionsError
 from pyplay.base.source.paths import exists
 from pyplay.language.collections.finder import split_name
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.run.console import Console
-    from pyplay.tasks.contract.terminal import Terminal
+lazy from pyplay.run.console import Console
+lazy from pyplay.tasks.contract.terminal import Terminal
 
 
 def check_can_ask(playbooks: Sequence[str], hint: str = "") -> None:

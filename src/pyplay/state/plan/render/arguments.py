@@ -8,18 +8,17 @@ The table of a built-in module says which of its options are secret. For a third
 source says of `no_log`. Any other option of such a module is hidden if its name or its value looks like a secret.
 """
 
-from __future__ import annotations
-
 import json
 import re
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from itertools import groupby
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.booleans import read_boolean
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.resources.model import DIGESTS
+from pyplay.ledger.resources.model import DIGESTS, Resource
 from pyplay.remote.module_utils.no_log import MASK, mask_logins
 from pyplay.remote.module_utils.secret_names import is_about_secret, may_be_secret, names_secret
 from pyplay.report.places import without_password_in
@@ -29,14 +28,8 @@ from pyplay.state.plan.model.values import Pending, is_known
 from pyplay.state.plan.render.commands import shown_command
 from pyplay.tasks.actions.spec import options_in
 from pyplay.tasks.actions.tables import builtin_table
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.schema import Hide
-    from pyplay.state.plan.render.access_lines import PublicLines
-
+lazy from pyplay.state.plan.model.schema import Hide
+lazy from pyplay.state.plan.render.access_lines import PublicLines
 
 SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
 """The options that say what a task acts on, such as a path. They are shown for any module."""

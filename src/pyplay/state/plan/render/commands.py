@@ -4,17 +4,12 @@ Nothing in a command tells which argument is a password. So an argument is shown
 project anyway.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Container
 
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.old_text import ALSO_HIDDEN, HIDDEN
-
-if TYPE_CHECKING:
-    from collections.abc import Container
 
 _PLACEHOLDERS = (MASK, AFTER_APPLY, HIDDEN, ALSO_HIDDEN)
 _PLACEHOLDER = re.compile(f"({'|'.join(map(re.escape, _PLACEHOLDERS))})")

@@ -5,26 +5,20 @@ into lines such as `path /etc/motd: mode was 0644 in the plan, but is now 0600`.
 secret could be guessed from one.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+lazy import difflib
 
 from pyplay.base.dataclass import replace
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Result, is_list, is_map
 from pyplay.language.playbook.lifecycle.rules import FORCE_DESTROY
-from pyplay.ledger.resources.model import DIGESTS, Attributes, resource_name
+from pyplay.language.templating.secrets import SecretTexts
+from pyplay.ledger.resources.model import DIGESTS, Attributes, Resource, resource_name
 from pyplay.report.failures import NO_LONGER_MATCHES
 from pyplay.report.old_text import Writer
 from pyplay.report.secret_files import SecretFiles
 from pyplay.state.plan.model.compared import ignored_attributes, without
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.steps import Call, Step
+lazy from pyplay.state.plan.model.steps import Call, Step
 
 _MAX_COMPARED = 2_000  # lines
 _MAX_SHOWN = 20  # lines
@@ -93,8 +87,6 @@ def edited_lines(step: Step, actual: Any, secrets: SecretTexts) -> list[str]:
 
     `actual` holds the module's diffs from the check during the apply.
     """
-    import difflib  # noqa: PLC0415  # rarely needed
-
     planned = step.diffs
     actual_diffs = actual if is_list(actual) else [actual]
     # If the plan has no diff, the file already had the desired content then.

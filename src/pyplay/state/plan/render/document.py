@@ -7,16 +7,14 @@ Hosts whose steps look the same are listed once, as one of its `groups`. Of a ta
 is updated, for example, but not which path or how.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.templating.unknowns.value import AFTER_APPLY
@@ -25,6 +23,7 @@ from pyplay.ledger.resources.contents import COUNTS
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.report.masking import mask_texts
 from pyplay.report.old_text import Writer
+from pyplay.report.secret_files import SecretFiles
 from pyplay.report.unified import line_changes
 from pyplay.state.plan.model.reversibility import is_saved, why_irreversible
 from pyplay.state.plan.model.steps import HostPlan, HostStatus, Plan, Step, Verdict, may_keep_content
@@ -35,25 +34,20 @@ from pyplay.state.plan.render.overview import overview_document
 from pyplay.state.plan.render.private_files import counted, has_public_changes, private_steps, public_lines_of
 from pyplay.state.plan.render.removals_document import orphans_document, pending_work_document, removal_document
 from pyplay.state.plan.render.secret_diffs import file_names
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.report.secret_files import SecretFiles
-    from pyplay.state.plan.model.replacements import Replacement
-    from pyplay.state.plan.model.schema import (
-        AttributeDocument,
-        DirectoryContents,
-        GroupDocument,
-        Hide,
-        LossDocument,
-        OverviewKeys,
-        PlanDocument,
-        ReplacementDocument,
-        ResourceDocument,
-        StepDocument,
-        Totals,
-    )
-
+lazy from pyplay.state.plan.model.replacements import Replacement
+lazy from pyplay.state.plan.model.schema import (
+    AttributeDocument,
+    DirectoryContents,
+    GroupDocument,
+    Hide,
+    LossDocument,
+    OverviewKeys,
+    PlanDocument,
+    ReplacementDocument,
+    ResourceDocument,
+    StepDocument,
+    Totals,
+)
 
 FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")

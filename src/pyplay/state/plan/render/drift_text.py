@@ -4,28 +4,22 @@ A resource whose read has failed is listed with `?`, so that it is not taken for
 be read is only counted, except with `-v`.
 """
 
-from __future__ import annotations
-
 import posixpath
 import shlex
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.resources.model import resource_name
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names, one_line
+from pyplay.state.plan.render.host_names import HostNames
 from pyplay.state.plan.render.lines import Line, detail, diff_lines, title
 from pyplay.state.plan.render.merging import HostLines
 from pyplay.state.plan.render.plan_text import pluralize
 from pyplay.state.plan.render.resource_text import format_value
 from pyplay.state.plan.render.sections import Sections
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.report.output import Output
-    from pyplay.state.plan.render.host_names import HostNames
+lazy from pyplay.report.output import Output
 
 _SIGNS = {  # by kind of drift: the sign, its colour, and the text after the resource's name
     "changed": ("~", "changed", ""),

@@ -9,15 +9,11 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from pyplay.report.shown import join_names
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.state.plan.model.schema import ResourceDocument, StepDocument
-
+lazy from pyplay.state.plan.model.schema import ResourceDocument, StepDocument
 
 _EDITS = ("part", "ini_option", "sysctl")  # the kinds of resource that need no title, because the diff shows them
 _HUNK = re.compile(r"@@ -(\d+)(?:,(\d+))? \+\d+(?:,\d+)? @@")  # the groups are the first old line and the line count

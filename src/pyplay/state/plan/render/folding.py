@@ -12,19 +12,15 @@ import json
 import posixpath
 import re
 from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from functools import reduce
 from itertools import groupby
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.shortening import common_start
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.plan.render.access_lines import controls_access
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.state.plan.model.schema import ResourceDocument, StepDocument
-
+lazy from pyplay.state.plan.model.schema import ResourceDocument, StepDocument
 
 _MAX_LISTED = 10
 _FILE_HEADER = re.compile(r"^(?=--- before.*\n\+\+\+ after)", re.MULTILINE)

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from typing import NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.report.output import Output
-    from pyplay.state.plan.model.schema import HostGroupsKey
+lazy from pyplay.base.source.shapes import JsonObject
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.report.output import Output
+lazy from pyplay.state.plan.model.schema import HostGroupsKey
 
 _MAX_LISTED = 3  # so many hosts are simply listed
 _MAX_RANGES = 8

@@ -6,15 +6,12 @@ knows its `Kind`, by which `merging` and `sections` decide what they may join or
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from enum import Enum, auto
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.report.shown import one_line, printable
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.report.output import Output
+lazy from pyplay.report.output import Output
 
 INDENT = " " * 8
 

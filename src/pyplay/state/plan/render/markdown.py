@@ -4,24 +4,18 @@ The summary comes first. The details are the lines of the text output, in collap
 from hosts, so they appear only in code blocks or as escaped HTML, where they cannot add links, images or mentions.
 """
 
-from __future__ import annotations
-
 import html
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import JsonObject
 from pyplay.state.plan.render import drift_text, plan_text
 from pyplay.state.plan.render.lines import INDENT
 from pyplay.state.plan.render.overview import overview_lines
 from pyplay.state.plan.render.sections import ARROW
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.report.output import Output
-    from pyplay.state.plan.model.schema import PlanDocument
+lazy from pyplay.report.output import Output
+lazy from pyplay.state.plan.model.schema import PlanDocument
 
 MAX_BYTES = 60_000
 """The size of the output. GitHub accepts 65,536 characters in a comment, and a CI job may add a few lines."""

@@ -12,15 +12,11 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Hashable, Iterable, Iterator, Sequence
+from typing import NamedTuple
 
-from pyplay.report.unified import line_changes
+from pyplay.report.unified import Change, line_changes
 from pyplay.state.plan.render.lines import INDENT, Kind, Line
-
-if TYPE_CHECKING:
-    from collections.abc import Hashable, Iterable, Iterator, Sequence
-
-    from pyplay.report.unified import Change
 
 HOST, SHORT_HOST = "‹host›", "‹short host›"  # noqa: RUF001  # files are unlikely to have these brackets
 MAX_SPELLED_OUT = 5

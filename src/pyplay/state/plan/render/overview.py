@@ -7,27 +7,21 @@ For example:
     The play 'Deploy' runs in 3 batches: web1; web2; web3. It stops if any host fails.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from pyplay.report.shown import one_line
 from pyplay.state.plan.render.host_names import HostNames
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.report.output import Output
-    from pyplay.scheduler.rollout import Rollout
-    from pyplay.state.plan.model.overview import Overview, PlannedPlay
-    from pyplay.state.plan.model.schema import (
-        ConcurrencyDocument,
-        OverviewKeys,
-        PlanDocument,
-        RolloutDocument,
-        RolloutKeywords,
-    )
+lazy from pyplay.report.output import Output
+lazy from pyplay.scheduler.rollout import Rollout
+lazy from pyplay.state.plan.model.overview import Overview, PlannedPlay
+lazy from pyplay.state.plan.model.schema import (
+    ConcurrencyDocument,
+    OverviewKeys,
+    PlanDocument,
+    RolloutDocument,
+    RolloutKeywords,
+)
 
 _MAX_BATCHES = 4  # that are named without -v
 _MAX_CHANGES = 12

@@ -18,11 +18,9 @@ Several undecided steps in a row may share a condition, as the tasks of a block 
 above them: `the next 3 entries run only when: check.rc == 0`.
 """
 
-from __future__ import annotations
-
 import textwrap
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
-from typing import TYPE_CHECKING
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
@@ -46,19 +44,14 @@ from pyplay.state.plan.render.quiet_steps import (
 )
 from pyplay.state.plan.render.removals_text import removal_lines
 from pyplay.state.plan.render.resource_text import described, format_loss, format_value
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.report.output import Output
-    from pyplay.state.plan.model.schema import (
-        Arguments,
-        GroupDocument,
-        ReplacementDocument,
-        ResourceDocument,
-        StepDocument,
-    )
-
+lazy from pyplay.report.output import Output
+lazy from pyplay.state.plan.model.schema import (
+    Arguments,
+    GroupDocument,
+    ReplacementDocument,
+    ResourceDocument,
+    StepDocument,
+)
 
 SIGNS = {
     "create": ("+", "diff+", "create"),

@@ -10,7 +10,8 @@ their flushes and, with `--plan`, what each task will change and which resources
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Hashable, Iterable, Iterator, Sequence
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.text import origin_of
@@ -24,22 +25,17 @@ from pyplay.ledger.resources.model import Change, Resource, resource_name
 from pyplay.scheduler.graph.audit import audit
 from pyplay.scheduler.graph.build import Draft, Item, Orphan, build
 from pyplay.scheduler.graph.document import Picture
+from pyplay.scheduler.graph.links import Links
 from pyplay.scheduler.graph.model import Dependency, Reason
 from pyplay.scheduler.graph.units import Unit, is_include, rewrite_tasks
 from pyplay.scheduler.graph_run.expanded_play import ExpandedPlay
 from pyplay.scheduler.render import flattened
 from pyplay.state.plan.model.removals import Disposition
-from pyplay.state.plan.model.steps import HostPlan, Plan
-
-if TYPE_CHECKING:
-    from collections.abc import Hashable, Iterable, Iterator, Sequence
-
-    from pyplay.language.playbook.loader import PlaybookLoader
-    from pyplay.scheduler.graph.analysis import Analysis, HostGroup
-    from pyplay.scheduler.graph.links import Links
-    from pyplay.scheduler.graph_run.analyses import PlayAnalyses
-    from pyplay.scheduler.handlers import Handlers
-    from pyplay.state.plan.model.steps import Step
+from pyplay.state.plan.model.steps import HostPlan, Plan, Step
+lazy from pyplay.language.playbook.loader import PlaybookLoader
+lazy from pyplay.scheduler.graph.analysis import Analysis, HostGroup
+lazy from pyplay.scheduler.graph_run.analyses import PlayAnalyses
+lazy from pyplay.scheduler.handlers import Handlers
 
 _CHANGES_BY_SEVERITY = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
 

@@ -5,10 +5,8 @@ A plan is only useful if somebody reads it. So each change is printed once for a
 module puts the text together, and writes the summary at its end.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.report.secret_files import HOW_TO_REVEAL
 from pyplay.report.shown import join_names, one_line
@@ -25,13 +23,8 @@ from pyplay.state.plan.render.removals_text import (
     write_removals,
 )
 from pyplay.state.plan.render.sections import Sections
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.report.output import Output
-    from pyplay.state.plan.model.schema import GroupDocument, OrphansDocument, PlanDocument, StepDocument
-
+lazy from pyplay.report.output import Output
+lazy from pyplay.state.plan.model.schema import GroupDocument, OrphansDocument, PlanDocument, StepDocument
 
 _TOTALS = {
     "create": "to create", "update": "to update", "replace": "to replace",

@@ -4,24 +4,17 @@ A file is private unless it is known to be world-readable both before and after 
 the lines that are shown nevertheless.
 """
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Collection, Container, Iterable
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.resources.model import Change, ResourceId, is_open_to_others
+from pyplay.ledger.resources.model import Change, Resource, ResourceId, is_open_to_others
 from pyplay.remote.module_utils.readability import keeps_readable
 from pyplay.report.secret_files import path_in
 from pyplay.state.plan.render.access_lines import CRON_JOB, PublicLines, public_lines
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Container, Iterable
-
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.steps import Plan, Step
+lazy from pyplay.state.plan.model.steps import Plan, Step
 
 _Path = tuple[str, str]  # its scope and its name
 

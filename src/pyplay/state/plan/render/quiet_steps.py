@@ -8,18 +8,12 @@ The input and the output are steps of the plan's document. The omitted ones have
 names the earlier task. The summary must agree with the text, so this module also recounts the totals.
 """
 
-from __future__ import annotations
-
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
 from pyplay.ledger.resources.model import Change
 from pyplay.state.plan.render.document import total_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.state.plan.model.schema import PlanDocument, ResourceDocument, StepDocument
+lazy from pyplay.state.plan.model.schema import PlanDocument, ResourceDocument, StepDocument
 
 
 def counted_at_causes(

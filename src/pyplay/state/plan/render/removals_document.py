@@ -4,32 +4,26 @@ A removal comes from the ledger, and its task may be deleted. The run may thus n
 mask them by value. So whatever the ledger marks as secret is omitted, too.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.state.plan.model.removals import IS_PUBLIC, NO_LONGER_EXISTS, Disposition, Orphans, Removal
 from pyplay.state.plan.render.access_lines import public_lines
 from pyplay.state.plan.render.private_files import counted
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Container, Iterable, Mapping, Sequence
-
-    from pyplay.history.pending_work import PendingWork
-    from pyplay.state.plan.model.schema import (
-        Hide,
-        OrphanGroup,
-        OrphansDocument,
-        PendingKindName,
-        PendingWorkDocument,
-        RemovalAttribute,
-        RemovalDocument,
-    )
+lazy from pyplay.history.pending_work import PendingWork
+lazy from pyplay.state.plan.model.schema import (
+    Hide,
+    OrphanGroup,
+    OrphansDocument,
+    PendingKindName,
+    PendingWorkDocument,
+    RemovalAttribute,
+    RemovalDocument,
+)
 
 _SHOWN = tuple(disposition for disposition in Disposition if disposition is not Disposition.RELEASE)
 _HIDDEN = "(secret)"

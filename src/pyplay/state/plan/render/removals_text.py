@@ -12,7 +12,8 @@ from __future__ import annotations
 import json
 import shlex
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Literal, NamedTuple
 
 from pyplay.ledger.resources.model import kind_name, resource_name
 from pyplay.report.shown import join_names, one_line
@@ -20,18 +21,14 @@ from pyplay.state.plan.render.host_names import HostNames
 from pyplay.state.plan.render.lines import INDENT, Line, detail, diff_lines, title
 from pyplay.state.plan.render.merging import HostLines
 from pyplay.state.plan.render.sections import Sections
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.report.output import Output
-    from pyplay.state.plan.model.schema import (
-        OrphanGroup,
-        OrphansDocument,
-        PendingWorkDocument,
-        RemovalAttribute,
-        RemovalDocument,
-    )
+lazy from pyplay.report.output import Output
+lazy from pyplay.state.plan.model.schema import (
+    OrphanGroup,
+    OrphansDocument,
+    PendingWorkDocument,
+    RemovalAttribute,
+    RemovalDocument,
+)
 
 type _HostsAndRemoval = tuple[list[str], RemovalDocument]
 

@@ -3,19 +3,13 @@
 Without -v, a new path or package takes one line, as in `+ path /srv/app (directory, mode 0750)`.
 """
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
 
 from pyplay.ledger.resources.contents import describe_contents
 from pyplay.ledger.resources.model import resource_name
 from pyplay.state.plan.render.lines import INDENT, Line, detail
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.state.plan.model.schema import AttributeDocument, LossDocument, ResourceDocument, StepDocument
+lazy from pyplay.state.plan.model.schema import AttributeDocument, LossDocument, ResourceDocument, StepDocument
 
 
 def described(resource: ResourceDocument, step: StepDocument, *, is_brief: bool) -> tuple[str, list[Line]]:

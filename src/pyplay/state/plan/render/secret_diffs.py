@@ -4,22 +4,15 @@ For example, one task may edit a line of `app.conf`, and a later one write a pas
 of the password only at the second task. A plan has all steps before it shows any, so it protects the first diff, too.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import SECRET_TEXT
-from pyplay.report.secret_files import HAD_SECRET, path_in
+from pyplay.ledger.resources.model import Resource
+from pyplay.report.secret_files import HAD_SECRET, SecretFiles, path_in
 from pyplay.state.plan.model.packed_diffs import packed
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.report.secret_files import SecretFiles
-    from pyplay.state.plan.model.steps import Plan, Step
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.plan.model.steps import Plan, Step
 
 
 def note_secret_files(plan: Plan, files: SecretFiles, ledger: Ledger | None) -> None:

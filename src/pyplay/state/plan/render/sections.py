@@ -14,23 +14,17 @@ A `Row` holds the lines that hosts have at one position of a paragraph (see `mer
 are one row.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import groupby, starmap
-from typing import TYPE_CHECKING
 
 from pyplay.report.shown import join_names, one_line
 from pyplay.state.plan.render.host_names import HostNames
 from pyplay.state.plan.render.lines import INDENT, Kind, Line
 from pyplay.state.plan.render.merging import MAX_SPELLED_OUT, HostLines, MergedParagraph, Row, merged
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.report.output import Output
+lazy from pyplay.base.source.shapes import JsonObject
+lazy from pyplay.report.output import Output
 
 ARROW = "  ← "
 _MAX_NEW_LINES = 20  # of a longer new file, only the first lines are shown

@@ -8,13 +8,12 @@ predicted. This module chooses those files, and `extra_files` adds them.
 
 # ruff: noqa: PTH112, PTH118  # paths stay as users wrote them
 
-from __future__ import annotations
-
 import contextlib
 import os
 import tempfile
+from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -23,23 +22,18 @@ from pyplay.base.source import inputs
 from pyplay.base.source.diagnostic_text import source_line
 from pyplay.base.source.project_roots import project_name
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.ledger.location import path_in_project, recording_in
 from pyplay.report.shown import join_names
-from pyplay.state.plan.model.snapshot import CONTENT, records_of
+from pyplay.state.plan.model.snapshot import CONTENT, Snapshot, SourceFile, records_of
 from pyplay.state.plan.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.state.plan.snapshot.extra_files import ExtraFiles, named_paths, source_paths
 from pyplay.state.plan.snapshot.observations import LOOKUP_WRITES
+from pyplay.state.plan.snapshot.recorder import Recorder
 from pyplay.state.plan.snapshot.replay import HOW_TO_SUPPLY, Replay
 from pyplay.state.plan.snapshot.replay_keys import key_of
 from pyplay.state.plan.snapshot.revision import RevisionRecorder
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.snapshot import Snapshot, SourceFile
-    from pyplay.state.plan.snapshot.recorder import Recorder
+lazy from pyplay.run.project import Project
 
 _NOT_PROBED = (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.ACTION)
 

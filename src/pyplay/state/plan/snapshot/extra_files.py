@@ -15,23 +15,19 @@ from __future__ import annotations
 import os
 import re
 import shlex
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.lookups.search import candidates
 from pyplay.remote.module_utils.secret_names import SECRET_WORD
 from pyplay.state.plan.model.snapshot import records_of
 from pyplay.state.plan.snapshot.recorder import CREDENTIAL, Recorder
 from pyplay.state.plan.snapshot.source_files import SourceFiles
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
 
 _CODE_FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils")
 _DATA_FOLDERS = ("templates", "files")  # a run reads only what a task names there

@@ -17,9 +17,10 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from jinja2 import UndefinedError
 
@@ -27,13 +28,8 @@ from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.templating.effects import Reads
 from pyplay.language.templating.lookups.registry import is_secret_store
-from pyplay.language.templating.read_hook import read_plainly
+from pyplay.language.templating.read_hook import Call, read_plainly
 from pyplay.state.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED, ReplayOnly, during, key_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-
-    from pyplay.language.templating.read_hook import Call
 
 OBSERVED_LOOKUP = "observed-lookup"
 """The kind of record that holds the fields of an `ObservedLookup`."""

@@ -17,25 +17,21 @@ import os
 import re
 import shlex
 import time
+from collections.abc import Generator, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from enum import Enum, auto
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
 from pyplay.base.source.git import Repositories, top_of
 from pyplay.base.source.project_roots import project_root
 from pyplay.state.plan.model.codec import decode
-from pyplay.state.plan.model.snapshot import CONTENT, records_of
+from pyplay.state.plan.model.snapshot import CONTENT, Snapshot, records_of
 from pyplay.state.plan.snapshot.observations import EXPECTS_WRITES
 from pyplay.state.plan.snapshot.replay_keys import key_of
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Iterator, Sequence
-
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.state.plan.model.snapshot import Snapshot
 
 _TICK_NS = 20_000_000  # the clock of file times lags by up to one tick of the kernel
 _SECOND_NS = 1_000_000_000

@@ -10,15 +10,14 @@ recorded. A record's key is the kind of read, a space, and its subject, as in `s
 
 # ruff: noqa: PTH109  # paths stay as users wrote them
 
-from __future__ import annotations
-
 import datetime as dt
 import errno
 import json
 import os
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -41,9 +40,6 @@ from pyplay.state.plan.model.snapshot import (
 from pyplay.state.plan.snapshot.observations import tells_time
 from pyplay.state.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.state.plan.snapshot.view import SnapshotView
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
 
 MAX_FILE = 16 << 20
 MAX_TOTAL = 256 << 20

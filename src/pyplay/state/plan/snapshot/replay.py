@@ -21,9 +21,10 @@ import errno
 import hashlib
 import os
 import time
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
@@ -48,9 +49,6 @@ from pyplay.state.plan.snapshot.own_writes import Author, OwnWrites
 from pyplay.state.plan.snapshot.recorder import MAX_FILE
 from pyplay.state.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
 from pyplay.state.plan.snapshot.view import SnapshotView
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 _HOW_TO_CONTINUE = "after an edit, apply again; if a command writes the file, name it there, or untrack and ignore it"
 _NOT_IN_PLAN = "is not stored in the plan, and changed after planning"

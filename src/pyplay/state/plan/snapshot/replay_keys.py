@@ -15,25 +15,20 @@ use up recorded values. Nor must a rendering that starts again in a thread, sinc
 in the apply. A retry with `until` continues the count, and so gets a new value.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
+from collections.abc import Callable, Generator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from jinja2 import Undefined
 
 from pyplay.base.blocking import undo_if_aborted
 from pyplay.language.templating.atoms import Placeholder
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from pyplay.base.source.inputs import Question
-    from pyplay.language.templating.rendering import RenderState
+lazy from pyplay.base.source.inputs import Question
+lazy from pyplay.language.templating.rendering import RenderState
 
 
 def _described(value: object) -> object:

@@ -11,17 +11,20 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 from stat import S_IXUSR
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.checkout import Checkout
 from pyplay.remote.module_utils.options import to_bool
 from pyplay.run.request import RunRequest
 from pyplay.state.plan.model.codec import decode, encode
+from pyplay.state.plan.model.records import Proposal
 from pyplay.state.plan.model.snapshot import (
     COMMIT,
     CONTENT,
@@ -36,7 +39,7 @@ from pyplay.state.plan.model.snapshot import (
     file_digest,
     records_of,
 )
-from pyplay.state.plan.model.steps import CONTROLLER, Verdict
+from pyplay.state.plan.model.steps import CONTROLLER, Step, Verdict
 from pyplay.state.plan.snapshot.recorder import Recorder
 from pyplay.state.plan.snapshot.replay import Replay
 from pyplay.state.plan.snapshot.replay_keys import CURRENT, LIVE, NESTED
@@ -44,15 +47,8 @@ from pyplay.state.plan.snapshot.source_packs import packs_of, sources_in
 from pyplay.state.plan.snapshot.supplied import inputs_digest
 from pyplay.tasks.actions.base import ActionFailed
 from pyplay.tasks.actions.fetch import local_path
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping
-
-    from pyplay.ledger.checkout import Checkout
-    from pyplay.ledger.revisions import StoredRevision
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.records import Proposal
-    from pyplay.state.plan.model.steps import Step
+lazy from pyplay.ledger.revisions import StoredRevision
+lazy from pyplay.run.project import Project
 
 PACK = "pack"
 """The kind of stored file that holds `sources`."""

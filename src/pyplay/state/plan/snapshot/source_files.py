@@ -11,21 +11,16 @@ content of any other file is kept in three cases, unless git ignores the file:
 
 # ruff: noqa: PTH111, PTH116, PTH123, PTH208  # a tree has many files, and `Path` is slow
 
-from __future__ import annotations
-
 import hashlib
 import os
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from stat import S_ISDIR, S_ISLNK, S_ISREG
-from typing import TYPE_CHECKING
 
 from pyplay.base.source import inputs
 from pyplay.base.source.git import ignored_files
 from pyplay.state.plan.model.snapshot import CONTENT, LISTING, FileStatus, SourceFile
 from pyplay.state.plan.snapshot.recorder import MAX_FILE, MAX_TOTAL
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
 
 MAX_SMALL_FILE = 64 << 10
 MAX_SMALL_TREE = 1 << 20

@@ -6,20 +6,15 @@ its paths are relative, and it has no times. It is a line of JSON with a row for
 
 # ruff: noqa: PTH118  # a tree has many files, and `Path` is slow
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json
 import os
 import zlib
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Mapping
 
 from pyplay.state.plan.model.snapshot import FileStatus, SourceFile
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
 
 _PATHS_PER_PACK = 32
 _MAX_PACKS = 64

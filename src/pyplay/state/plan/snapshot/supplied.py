@@ -4,19 +4,14 @@ The time, random values and what hosts report are no inputs. Neither is the chec
 get the same digest for one revision.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator
+from typing import Any
 
 from pyplay.base.config.settings import SETTINGS
 from pyplay.state.plan.model.snapshot import CLOCK, CONTENT, VARIABLE, records_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyplay.state.plan.model.records import Proposal
+lazy from pyplay.state.plan.model.records import Proposal
 
 _EXTERNAL_ANSWERS = ("lookup", "inventory")
 """The kinds of record that hold the output of a program, a server or a plugin."""

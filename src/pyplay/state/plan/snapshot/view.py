@@ -16,21 +16,20 @@ the real one.
 
 # ruff: noqa: PTH118, PTH120  # paths stay as users wrote them
 
-from __future__ import annotations
-
 import copy
 import os
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2 import UndefinedError
 
 import pyplay
 from pyplay.base.config.settings import SETTINGS
 from pyplay.base.source import inputs
+from pyplay.base.source.vault import VaultSecrets
 from pyplay.language.templating.read_hook import PLUGIN_CALL
 from pyplay.state.plan.model.codec import decode
 from pyplay.state.plan.model.snapshot import CONTENT, LISTING, OF_PATHS, VARIABLE, Failure, Snapshot, records_of
@@ -45,11 +44,6 @@ from pyplay.state.plan.snapshot.replay_keys import (
     key_of,
 )
 from pyplay.transport.shipping.search import builtin_directory
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.base.source.vault import VaultSecrets
 
 _OUTPUT_SETTINGS = (
     "stdout_callback", "callback", "display_", "show_", "color_", "force_color", "nocolor", "verbos", "progress",

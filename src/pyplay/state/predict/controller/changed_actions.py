@@ -7,29 +7,21 @@ An action moves if it selects a single host, and that is another one than before
 runs on `groups.db[0]`, and somebody lists a new node first.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator, Sequence
 from functools import cache, cached_property
 from operator import attrgetter
-from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.model import Task
+from pyplay.ledger.kinds.host_record import Action
+from pyplay.run.project import Project
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.overview import DroppedAction, MovedAction
-from pyplay.state.plan.model.steps import Verdict
-from pyplay.state.recording.controller.applied_actions import is_action
+from pyplay.state.plan.model.steps import Plan, Step, Verdict
+from pyplay.state.recording.controller.applied_actions import AppliedActions, is_action
 from pyplay.state.removal.api import restricting_option
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.kinds.host_record import Action
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.state.predict.controller.guards import Guards
-    from pyplay.state.recording.controller.applied_actions import AppliedActions
+lazy from pyplay.state.predict.controller.guards import Guards
 
 # How an action is matched with one of the last apply: each set of fields is tried in turn on what is still unmatched.
 # So a task may be renamed or edited. The addresses of unnamed tasks shift when one of them is deleted, so the `digest`

@@ -10,24 +10,30 @@ the plan then gets what only the past can tell: why each resource differs, and w
 from __future__ import annotations
 
 import tempfile
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import closing, nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
-from pyplay.history.pending_work import stored_form
+from pyplay.history.pending_work import PendingWork, stored_form
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.location import path_in_project
 from pyplay.ledger.locks import busy_warning, running_elsewhere
 from pyplay.ledger.machines import is_other_machine
+from pyplay.ledger.model import Key
 from pyplay.ledger.resources.declarations import own_declarations
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.shown import one_line
+from pyplay.run.console import Console
 from pyplay.run.pending_work.tracker import PendingTracker
+from pyplay.run.project import Project
 from pyplay.run.runs import run_playbooks
 from pyplay.scheduler.bystanders import WithoutHosts
+from pyplay.scheduler.context import Observer
 from pyplay.state.plan.model.basis import compare_with_ledger
 from pyplay.state.plan.model.overview import Overview
 from pyplay.state.plan.model.read_only_tasks import declaration_warnings
@@ -37,6 +43,7 @@ from pyplay.state.plan.render.host_names import host_groups
 from pyplay.state.plan.render.secret_diffs import with_secret_diffs_marked
 from pyplay.state.predict.controller.changed_actions import ChangedActions
 from pyplay.state.predict.controller.early_logins import EarlyLogins
+from pyplay.state.predict.controller.guards import Guards
 from pyplay.state.predict.controller.host_dependencies import HostDependencies
 from pyplay.state.predict.controller.other_stacks import OtherStacks
 from pyplay.state.predict.controller.plan_builder import PlanBuilder
@@ -65,24 +72,14 @@ from pyplay.state.recording.controller.rollout_recorder import latest_rollouts
 from pyplay.state.recording.controller.sources import sources_of
 from pyplay.state.recording.controller.step_signatures import StepSignatures
 from pyplay.state.recording.git import git_of
+from pyplay.state.recording.worker.holding import Holding
 from pyplay.state.recording.worker.ledger_view import LedgerView
 from pyplay.state.recording.worker.protection import check_tasks, refuse
 from pyplay.state.removal.api import Trace, check_options, with_removals
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
-
-    from pyplay.history.pending_work import PendingWork
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.state.plan.model.schema import PlanDocument
-    from pyplay.state.predict.controller.guards import Guards
-    from pyplay.state.recording.worker.holding import Holding
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.plan.model.schema import PlanDocument
+lazy from pyplay.state.predict.controller.earlier_revision import with_revision
 
 
 def make_plan(
@@ -336,7 +333,6 @@ class _LedgerPlanning:
         self, root: str, name: str, hosts: Collection[str], summarize: Callable[[Plan, Trace], Any]
     ) -> Any:
         """Plan the stored revision `name` on `hosts`. Return the summary of that plan, or None if there is none."""
-        from pyplay.state.predict.controller.earlier_revision import with_revision  # noqa: PLC0415  # rarely needed
 
         def make_plan(project: Project, console: Console, ledger: Ledger) -> Any:
             tracker = MachineTracker(LedgerView(ledger, self._stack, records=False), project.reads)

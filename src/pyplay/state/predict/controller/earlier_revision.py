@@ -4,14 +4,13 @@ The process has no terminal to ask or write on, and the plugins and settings tha
 hosts with the options and passwords of the current command.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import signal
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.settings import load_settings
 from pyplay.base.dataclass import replace
@@ -19,19 +18,14 @@ from pyplay.base.fork_safety import fork
 from pyplay.base.source import inputs
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.ledger.revisions import load_revision
+from pyplay.ledger.store.sql import Ledger
+from pyplay.run.console import Console
 from pyplay.run.opening import open_quietly
+from pyplay.run.project import Project
 from pyplay.run.request import Caller
 from pyplay.state.plan.model.snapshot import LISTING, STAT, Failure, records_of
 from pyplay.state.plan.snapshot.revision import Revision, RevisionRecorder
 from pyplay.state.recording.controller.opening import open_ledger
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-
 
 _STATE_DIRECTORY = ".pyplay"  # the first apply creates this directory
 _OPTIONS_OF_REVISION = ("playbooks", "inventory", "extra_vars", "module_path", "become", "become_user", "become_method")

@@ -6,26 +6,19 @@ change how the host is reached. The first batch must have passed that task, so t
 many hosts.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, cast
+from collections.abc import Sequence
+from typing import cast
 
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
+from pyplay.scheduler.context import Observer, RunContext
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.selection import flushes_handlers, refreshes_inventory
-from pyplay.tasks.contract.messages import LoginRound
+from pyplay.tasks.contract.messages import LoginRound, TaskResult
 from pyplay.tasks.loops import has_loop
 from pyplay.tasks.run_mode import reads_ahead
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer, RunContext
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.iterator import PlayIterator
 
 
 class EarlyLogins(ForwardingObserver):

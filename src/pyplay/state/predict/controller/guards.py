@@ -17,24 +17,20 @@ registered result, a fact that a module other than `setup` returns, or a variabl
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Iterable, Sequence
+from typing import NamedTuple
 
 from pyplay.base.source import read_log
+from pyplay.base.source.read_log import Read
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.model import Task
 from pyplay.resume.journal import names_set_by
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.traits import PLAY_HOSTS
 from pyplay.state.recording.worker.attachments import reads_of
+from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.includes import INCLUDES
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
-
-    from pyplay.base.source.read_log import Read
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.tasks.contract.messages import TaskResult
 
 _ALL_HOSTS = ""  # in place of a host's name, for a variable that a task sets for all hosts
 _PLAY_HOSTS = PLAY_HOSTS | {"ansible_play_hosts_all"}

@@ -12,27 +12,24 @@ A host that reads a lost variable needs the host that sets it to run all its tas
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple, cast
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import NamedTuple, cast
 
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.language.variables.read_watch import ALL_NAMES
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.meta import BATCH_ACTIONS
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.recording.worker.attachments import NO_VARIABLE_READS, steps_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.predict.controller.guards import Guards
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.state.predict.controller.guards import Guards
 
 
 class Dependency(NamedTuple):

@@ -1,25 +1,19 @@
 """Warn if a plan overwrites a file that another playbook writes, too. The two would undo each other in every run."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.drift import contents_by_stack
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Resource
 from pyplay.ledger.selection import Entries
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import key_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Call, Plan, Step
+from pyplay.state.plan.model.steps import Call, Plan, Step
 
 
 def _overwrites(call: Call, resource: Resource) -> bool:

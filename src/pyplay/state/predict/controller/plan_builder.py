@@ -11,19 +11,16 @@ Three things can be done only here, where the steps of all hosts meet:
 from __future__ import annotations
 
 from collections import Counter, defaultdict, deque
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.plan.model.set_variables import SetVariables, add_set_variables
 from pyplay.state.plan.model.steps import Expectation, HostPlan, HostStatus, Plan, Step, Verdict
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.ledger.resources.model import ResourceId
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 _MAX_VARIANTS = 8  # how many variants of one step are kept for deduplication
 

@@ -1,24 +1,17 @@
 """Note in which order a plan's hosts run: each play's batches, and how many hosts restart at once."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import Task
 from pyplay.scheduler.render import without_effects
 from pyplay.state.plan.model.overview import Concurrency, PlannedPlay
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.traits import restarts
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.state.plan.model.steps import Step
+lazy from pyplay.scheduler.batch import Batch
 
 
 class PlannedRollouts:

@@ -10,11 +10,10 @@ It also makes the steps of what the controller evaluates itself, such as a `meta
 `rescue` after the block's other tasks, so that the plan shows both. The steps of the `rescue` are contingent.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import PurePath
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -24,7 +23,9 @@ from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.templating.unknowns.value import find_causing_unknown, unknown_in
 from pyplay.resume.journal import names_set_by
+from pyplay.scheduler.batch import Batch
 from pyplay.scheduler.context import Observer
+from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.scheduler.render import Renderer
 from pyplay.scheduler.selection import flushes_handlers, refreshes_inventory
@@ -36,18 +37,12 @@ from pyplay.state.predict.controller.uncertainties import Uncertainties
 from pyplay.state.predict.worker.controller_files import ControllerFiles
 from pyplay.state.predict.worker.withholding import Withholding
 from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.predict.controller.plan_builder import PlanBuilder
-    from pyplay.state.predict.controller.standing_steps import StandingSteps
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
-    from pyplay.state.removal.api import Trace
-    from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.state.predict.controller.plan_builder import PlanBuilder
+lazy from pyplay.state.predict.controller.standing_steps import StandingSteps
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.state.removal.api import Trace
 
 
 class Planner(Observer):

@@ -1,21 +1,15 @@
 """Resolve the option `--replace` to the ledger's resources, and warn if the plan does not replace them after all."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping, Sequence
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.language.playbook.addresses import Address, spellings, stable_address
+from pyplay.ledger.model import Claim, Key
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.recording.edit.editing import matches
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim, Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Plan
 
 
 def requested_keys(ledger: Ledger, stack: str, addresses: Sequence[str]) -> dict[str, set[Key]]:

@@ -17,25 +17,19 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import Address, stable_address
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.resume.journal import names_set_by
-from pyplay.state.plan.model.steps import Expectation, Verdict
+from pyplay.state.plan.model.steps import Expectation, Plan, Step, Verdict
 from pyplay.state.predict.controller.guards import Guard, Guards
 from pyplay.state.recording.controller.reversals import PlannedReversals
-from pyplay.state.recording.worker.attachments import steps_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.state.recording.controller.step_signatures import StepSignatures
-    from pyplay.state.recording.worker.attachments import Signature
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.state.recording.worker.attachments import Signature, steps_of
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.state.recording.controller.step_signatures import StepSignatures
 
 
 class _Origin(NamedTuple):

@@ -1,18 +1,12 @@
 """Track, while a play is planned, why each host may not reach a task. `planner` sends the reason to the workers."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.model import Block, Task
 from pyplay.scheduler.state import Frame, HostState, Phase, Position
 from pyplay.tasks.contract.uncertainty import Uncertainty
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
 
 _EARLIER_FAILURE = Uncertainty("whether an earlier task fails", contingent=True)
 

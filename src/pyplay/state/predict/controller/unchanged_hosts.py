@@ -4,37 +4,29 @@ Every host has been planned in full, so the choice is based on what the hosts ha
 the steps that other hosts need (see `host_dependencies`).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable, Iterator
 
 from pyplay.base.dataclass import replace
 from pyplay.history.queries import newest_regular_or_failed
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.variables.read_watch import ALL_NAMES
+from pyplay.ledger.claims import Report
 from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.selection import Entries
+from pyplay.ledger.store.sql import Ledger
 from pyplay.run.stack_names import playbook_name
 from pyplay.state.plan.model.basis import planned_hosts
+from pyplay.state.plan.model.overview import PlannedPlay
 from pyplay.state.plan.model.reports import reports_of
-from pyplay.state.plan.model.steps import Skipped, Verdict
-from pyplay.state.predict.controller.host_dependencies import Dependency
+from pyplay.state.plan.model.steps import Basis, HostPlan, Plan, Skipped, Step, Verdict
+from pyplay.state.predict.controller.host_dependencies import Dependency, HostDependencies, HostTasks
 from pyplay.state.recording.controller.revisions import runs_by_stack
 from pyplay.state.recording.controller.sources import sources_digest
 from pyplay.state.recording.worker.known_claims import KnownClaims
 from pyplay.state.recording.worker.round_reads import RoundReads
 from pyplay.state.recording.worker.seen_machines import SeenMachines
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.overview import PlannedPlay
-    from pyplay.state.plan.model.steps import Basis, HostPlan, Plan, Step
-    from pyplay.state.predict.controller.host_dependencies import HostDependencies, HostTasks
+lazy from pyplay.run.project import Project
 
 
 def without_unchanged(

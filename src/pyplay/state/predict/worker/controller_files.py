@@ -11,19 +11,16 @@ For example, a `copy` sends `files/app.conf` to its host. An earlier task may wr
 from __future__ import annotations
 
 import posixpath
+from collections.abc import Collection, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.source import inputs
 from pyplay.language.templating.unknowns.present import Flaw
 from pyplay.state.plan.model.forecast import OPAQUE, UNSEEN, Effect, Forecast, first_cause
 from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.state.plan.snapshot.observations import EXPECTS_WRITES, assume_unchanged, note_made_by_lookup
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 LISTED_WRITES = "listed writes on the controller"
 """The name of a forecast that stands for no machine. It holds the controller's paths that the plan shows as changing.

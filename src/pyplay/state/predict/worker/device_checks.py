@@ -3,23 +3,17 @@
 Where it cannot, `Unknown.refuse()` raises an error that leaves the item undecided until the apply.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from pyplay.base.source.shapes import Result
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.plan.model.forecast import first_cause
 from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.state.predict.worker.probes import content_diffs
 from pyplay.tasks.contract.comparison import COMMANDS, REQUESTS
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.plugins.network.device import Device
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
-    from pyplay.state.predict.worker.removed_lines import RemovedLines
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.plugins.network.device import Device
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.state.predict.worker.removed_lines import RemovedLines
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.tasks.actions.base import ActionCall
 
 
 class DeviceChecks:

@@ -8,24 +8,20 @@ places where a task may leave files that no plan can name.
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.forecast import OPAQUE, PROVISIONS, REFRESHED, UNSEEN, Effect
 from pyplay.state.plan.model.steps import CONTROLLER, Step, Verdict
 from pyplay.state.predict.worker.controller_files import LISTED_WRITES
-from pyplay.state.predict.worker.forecast_log import unlisted_files_of
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
+from pyplay.state.predict.worker.forecast_log import ForecastLog, unlisted_files_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,35 +15,27 @@ An expectation never changes a step's verdict, arguments or calls. If it is wron
 same, and names the unexpected change in its summary.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.present import Assumptions, Flaw, Present
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.state.plan.model.conditions import any_of
 from pyplay.state.plan.model.forecast import OPAQUE, REFRESHED, UNSEEN, Effect
 from pyplay.state.plan.model.packed_diffs import packed
 from pyplay.state.plan.model.read_only_tasks import is_declared, suggested_declaration
 from pyplay.state.plan.model.steps import WHOLE_TASK, Expectation, Outlook, Step, Verdict
 from pyplay.state.plan.model.traits import refresh_options
-from pyplay.state.predict.worker.predicted_results import facts_changed_by
+from pyplay.state.predict.worker.predicted_results import ResultShape, facts_changed_by
 from pyplay.state.predict.worker.present_values import present_result, with_loop_variables
+from pyplay.state.predict.worker.previewer import Preview
 from pyplay.state.predict.worker.reevaluation import Outcome, Reach, Reevaluation, facts_of
 from pyplay.state.recording.worker.claiming import may_destroy
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.ledger.resources.model import ResourceId
-    from pyplay.state.predict.worker.item_probe import ItemProbe
-    from pyplay.state.predict.worker.predicted_results import ResultShape
-    from pyplay.state.predict.worker.previewer import Preview
+lazy from pyplay.state.predict.worker.item_probe import ItemProbe
 
 
 class ItemExpectation:

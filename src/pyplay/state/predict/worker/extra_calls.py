@@ -8,18 +8,20 @@ These probes predict nothing. They see the host as it is now, render no template
 effects.
 """
 
-from __future__ import annotations
-
 import base64
+from collections.abc import Generator
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.blocking import BlockingLookup
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.syntax import is_template
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.bounds import cost_of_keeping
 from pyplay.ledger.resources.model import Change
@@ -27,7 +29,7 @@ from pyplay.remote.module_utils.readability import keeps_readable
 from pyplay.report.secret_files import path_in
 from pyplay.state.calls.examine import Terms, examine, is_world_readable
 from pyplay.state.plan.model.forecast import ABSENT, SILENT, Effect, Forecast
-from pyplay.state.plan.model.steps import CONTROLLER, Call
+from pyplay.state.plan.model.steps import CONTROLLER, Call, Step
 from pyplay.state.plan.model.traits import TEXT_OPTIONS, paths_to_follow
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.plan.render.access_lines import controls_access
@@ -36,17 +38,9 @@ from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content
 from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.interception import intercepted
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.predict.worker.item_probe import ItemProbe
-    from pyplay.tasks.parts import RemoteCall, SendCall
-    from pyplay.tasks.remote import TaskRemote
+from pyplay.tasks.parts import RemoteCall, SendCall
+from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.state.predict.worker.item_probe import ItemProbe
 
 _OMITTED_OPTIONS = ("owner", "group", "validate")  # an earlier task may create the account; a validator is a program
 

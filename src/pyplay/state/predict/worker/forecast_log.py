@@ -8,21 +8,17 @@ Any text will do as the name of a forecast. So the log also carries what is not 
 `variables of web1`.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 from collections import defaultdict
+from collections.abc import Mapping
 from hashlib import sha256
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.fork_safety import ForkSafeLock
 from pyplay.base.source import inputs
 from pyplay.state.plan.model.forecast import OPAQUE, Effect, Forecast
 from pyplay.state.predict.worker.outside_calls import OutsideCalls
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _HEADER_SIZE = 4  # bytes that hold the size of a record
 _LOCATIONS = b""  # the key of the records that map a machine's name to its location

@@ -5,15 +5,15 @@ it could not. Later tasks learn of the item in two ways: through the variables t
 through what `effects` adds to the forecast.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.forecast import GUESSED, UNSEEN, Effect
 from pyplay.state.plan.model.read_only_tasks import is_declared, leaves_nothing
@@ -27,11 +27,7 @@ from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.facts import facts_as_variables
 from pyplay.tasks.keywords import lenient_flag
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.language.templating.unknowns.value import Unknown
-    from pyplay.state.predict.worker.item_probe import ItemProbe
+lazy from pyplay.state.predict.worker.item_probe import ItemProbe
 
 
 class ItemDraft:

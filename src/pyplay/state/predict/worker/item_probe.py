@@ -13,26 +13,27 @@ Two kinds of item need more than module calls: `synchronize`, which gets a dry r
 task on a network device (`device_checks`).
 """
 
-from __future__ import annotations
-
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import AbstractContextManager, suppress
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, TemplateError
 from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import short_name
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import ModuleOptions, Result, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.unknowns.environment import FileText
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
+from pyplay.ledger.resources.model import Resource
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.calls.transfers import is_transfer
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.forecast import ABSENT, OPAQUE, PROVISIONS, REFRESHED, UNSEEN, Author, Effect, Forecast
 from pyplay.state.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
-from pyplay.state.plan.model.steps import CONTROLLER, may_keep_content
+from pyplay.state.plan.model.steps import CONTROLLER, Transfer, may_keep_content
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.predict.worker.controller_files import ControllerFiles
 from pyplay.state.predict.worker.device_checks import DeviceChecks
@@ -49,19 +50,10 @@ from pyplay.tasks.contract.comparison import UNWRITTEN_BACKUP
 from pyplay.tasks.contract.values import variable
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.parts import ActionOptions, RemoteCall, SendCall
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterable, Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.language.templating.templar import Templar
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.plugins.network.device import Device
-    from pyplay.state.plan.model.steps import Transfer
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
-    from pyplay.state.predict.worker.withholding import Withholding
-    from pyplay.tasks.remote import TaskRemote
-
+from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.plugins.network.device import Device
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.state.predict.worker.withholding import Withholding
 
 _REVERTS = "the reverts"  # the forecast's task name for what a rollback restores from the record
 

@@ -1,18 +1,13 @@
 """Run an action whose file has partly unknown content, so that a plan can show the known part."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
+from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.actions.copy import put_content
 from pyplay.tasks.actions.files import Content
 from pyplay.tasks.actions.registry import action_of
-
-if TYPE_CHECKING:
-    from pyplay.tasks.actions.base import ActionCall
-
 
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 

@@ -14,15 +14,14 @@ A function's `call.effects` says what it `reads`, and whether it `acts`, that is
 plugin that may read anything, an audit hook notes the files that it opens (`_noting_likely_reads`).
 """
 
-from __future__ import annotations
-
 import inspect
 import os
 import sys
+from collections.abc import Callable, Generator
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2 import UndefinedError
 
@@ -32,21 +31,15 @@ from pyplay.base.source.shapes import is_list
 from pyplay.language.templating.effects import UNDECLARED, Reads
 from pyplay.language.templating.marks import TASK_STATE
 from pyplay.language.templating.own_variables import IS_FOR_OPTION
-from pyplay.language.templating.read_hook import read_plainly
+from pyplay.language.templating.read_hook import Call, read_plainly
 from pyplay.language.templating.unknowns.present import Flaw, Present, assume, is_preview
 from pyplay.language.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 from pyplay.state.plan.snapshot.observations import LOOKUP_WRITES, asks_outside, is_observation, read_again
 from pyplay.state.plan.snapshot.replay_keys import CURRENT, NESTED, during, key_of
 from pyplay.state.predict.worker.controller_files import ControllerFiles, Writer
 from pyplay.state.predict.worker.withholding import Withholding
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator
-
-    from pyplay.language.templating.environment import TemplateEnvironment
-    from pyplay.language.templating.read_hook import Call
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
-
+lazy from pyplay.language.templating.environment import TemplateEnvironment
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 _PROGRAM_EVENTS = frozenset({"os.fork", "os.posix_spawn", "os.system", "subprocess.Popen"})
 _LISTING_EVENTS = frozenset({"os.listdir", "os.scandir"})

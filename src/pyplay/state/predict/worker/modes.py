@@ -1,14 +1,11 @@
 """Create the mode of a plan's workers. The zygote calls this function: see `lifecycle.modes`."""
 
-from __future__ import annotations
+from collections.abc import Mapping
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.run_mode import RunMode
+lazy from pyplay.state.predict.worker.plan_mode import PlanMode
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.task_reads import ReadLoggingMode
+lazy from pyplay.tasks.run_mode import RunMode
 
 
 def plan_mode(
@@ -24,8 +21,5 @@ def plan_mode(
     means that the plan will be neither saved nor applied, so the data that only an apply needs is omitted.
     `earlier_results` are for the plan of a revision: see `outside_calls`.
     """
-    from pyplay.state.predict.worker.plan_mode import PlanMode  # noqa: PLC0415  # only the workers need it
-    from pyplay.state.recording.worker.task_reads import ReadLoggingMode  # noqa: PLC0415
-
     mode = PlanMode(forecasts, ledger_view, only_shown=only_shown, earlier_results=earlier_results)
     return mode if ledger_view is None else ReadLoggingMode(mode)

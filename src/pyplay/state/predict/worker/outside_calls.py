@@ -7,27 +7,22 @@ gets those results. A call that only the revision has is not made, and its resul
 The exception is a lookup plugin, since roles compute their lists with those. It is called unless it reads secrets.
 """
 
-from __future__ import annotations
-
+from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from jinja2 import UndefinedError
 
 from pyplay.language.templating.effects import UNDECLARED
 from pyplay.language.templating.lookups.registry import is_secret_store
+from pyplay.language.templating.read_hook import Call
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.codec import decode, encode
 from pyplay.state.plan.model.read_only_tasks import is_reading_command
 from pyplay.state.plan.snapshot.observations import asks_outside
 from pyplay.state.plan.snapshot.replay_keys import key_of
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
-
-    from pyplay.language.templating.read_hook import Call
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.tasks.actions.base import ActionCall
 
 _NOT_REPEATED = "a call that the plan of an earlier revision does not make"
 

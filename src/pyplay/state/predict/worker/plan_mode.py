@@ -1,12 +1,13 @@
 """The mode in which workers make a plan. It keeps what a worker's tasks share, and makes each a `PlannedTask`."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Mapping
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
+from pyplay.language.playbook.model import Task
+from pyplay.language.templating.read_hook import Call
 from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.state.predict.worker.forecast_log import ForecastLog
 from pyplay.state.predict.worker.lookups import planned_result
@@ -14,19 +15,13 @@ from pyplay.state.predict.worker.outside_calls import OutsideCalls
 from pyplay.state.predict.worker.planned_task import PlannedTask, TaskSetup
 from pyplay.state.predict.worker.watched_task import WatchedTask
 from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.tasks.context import TaskContext
+from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.contract.uncertainty import PlanRound
 from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.read_hook import Call
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.contract.messages import Round
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 
 class PlanMode(RunMode):

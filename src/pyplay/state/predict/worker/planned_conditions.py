@@ -4,26 +4,20 @@ A plan does not run commands, so it cannot evaluate `when: migration.rc == 0`. S
 from the reader. So the item continues as if the condition held, with an `Uncertainty` that makes its step undecided.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import Result
+from pyplay.base.source.shapes import Result, ResultView
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.plan.model.conditions import evaluate_conditions
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.uncertainty import Uncertainty
+from pyplay.tasks.keywords import FalseCondition
 from pyplay.tasks.parts import Conditions
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import Result, ResultView
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.keywords import FalseCondition
+lazy from pyplay.language.templating.templar import Templar
 
 
 class PlannedConditions(Conditions):

@@ -11,11 +11,10 @@ They return a plain result for the scheduler, in which "may change" counts as ch
 the real result is not fully known, the key `PREDICTED_RESULT_KEY` holds the `Unknown` that later tasks see instead.
 """
 
-from __future__ import annotations
-
+from collections.abc import Awaitable, Iterable
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import (
@@ -25,9 +24,11 @@ from pyplay.base.diagnostics.errors import (
     RunnerError,
     TemplateError,
 )
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
 from pyplay.state.calls.examine import find_unchanged
+from pyplay.state.lifecycle.triggers import TaskRunFactory
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.conditions import truth_of
 from pyplay.state.plan.model.forecast import ABSENT, OPEN_ENDED, UNSEEN
@@ -35,7 +36,7 @@ from pyplay.state.plan.model.read_only_tasks import leaves_nothing
 from pyplay.state.plan.model.steps import CONTROLLER, Step, Verdict, only_changes_caches, only_refreshes
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.plan.snapshot.replay_keys import ReplayKey
-from pyplay.state.predict.worker.expectation import ItemExpectation
+from pyplay.state.predict.worker.expectation import ItemExpectation, Reach
 from pyplay.state.predict.worker.extra_calls import with_probes, with_readable_files, with_revoked_access
 from pyplay.state.predict.worker.item_draft import ItemDraft
 from pyplay.state.predict.worker.planned_conditions import PlannedConditions
@@ -48,30 +49,23 @@ from pyplay.state.predict.worker.shown_arguments import with_shown_arguments
 from pyplay.state.predict.worker.signatures import signature_of
 from pyplay.state.predict.worker.undecided_step import leave_undecided, undecided_step
 from pyplay.state.predict.worker.variable_files import add_command
+from pyplay.state.recording.worker.attachments import Signature
 from pyplay.state.recording.worker.item_recorder import contacts_host, replay_key_name
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.messages import IncludeCall
 from pyplay.tasks.contract.uncertainty import Uncertainty
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.includes import INCLUDES, note_included_file
+from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.keywords import lenient_flag
 from pyplay.tasks.parts import ItemParts, RunAction, RunAttempts, RunItem
 from pyplay.tasks.predictions import LACKS
 from pyplay.tasks.projections import TASK
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Iterable
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.state.lifecycle.triggers import TaskRunFactory
-    from pyplay.state.predict.worker.expectation import Reach
-    from pyplay.state.predict.worker.item_probe import ItemProbe
-    from pyplay.state.predict.worker.planned_variables import PlannedVariables
-    from pyplay.state.recording.worker.attachments import Signature
-    from pyplay.tasks.contract.messages import IncludeCall
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.tasks.remote import TaskRemote
+from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.state.predict.worker.item_probe import ItemProbe
+lazy from pyplay.state.predict.worker.planned_variables import PlannedVariables
 
 
 class PlannedItem:

@@ -11,19 +11,20 @@ A `Classification` is the verdict on the item's probe (see `probes`). Its `cause
 usually an earlier task.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.action_table import DATA, traits_of
 from pyplay.language.playbook.lifecycle.rules import TRIGGERED_BY, asks_for_replacement
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.model import WATCHES, Key
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
+from pyplay.state.calls.examine import Finding
 from pyplay.state.calls.secrecy import holds_secret
 from pyplay.state.lifecycle.item_rules import ItemRules
+from pyplay.state.lifecycle.triggers import TaskRunFactory
 from pyplay.state.plan.model.forecast import OPAQUE
 from pyplay.state.plan.model.replacements import CREATE_FIRST, Replacement
 from pyplay.state.plan.model.steps import Step, Verdict
@@ -32,18 +33,12 @@ from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.state.recording.worker.claiming import ABSENT_STATES
 from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.state.removal.replacements.contents import effect_of_removing
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.state.calls.examine import Finding
-    from pyplay.state.lifecycle.triggers import TaskRunFactory
-    from pyplay.state.predict.worker.item_probe import ItemProbe
-    from pyplay.state.predict.worker.planned_conditions import PlannedConditions
-    from pyplay.state.predict.worker.probes import Classification
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.parts import ItemParts, RunAttempts
+from pyplay.tasks.parts import ItemParts, RunAttempts
+lazy from pyplay.state.lifecycle.replace_triggered_by import triggered_replacement, watches_of
+lazy from pyplay.state.predict.worker.item_probe import ItemProbe
+lazy from pyplay.state.predict.worker.planned_conditions import PlannedConditions
+lazy from pyplay.state.predict.worker.probes import Classification
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 
 class PlannedLifecycle:
@@ -81,8 +76,6 @@ class PlannedLifecycle:
         ledger_view = self._recorder.ledger_view
         if item.task.lifecycle and item.task.lifecycle.replace_triggered_by is not None and ledger_view is not None:
             # Imported late, because it loads all of `pyplay.scheduler.graph`.
-            from pyplay.state.lifecycle.replace_triggered_by import triggered_replacement, watches_of  # noqa: PLC0415
-
             evaluate = item.context.evaluator.run
             records = ledger_view.lifecycle
             secrets = item.base.environment.secrets

@@ -10,17 +10,21 @@ extra keys: whether the task may change nothing after all, and whether it is exp
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import ResultView
 from pyplay.language.playbook.addresses import loop_key
 from pyplay.language.playbook.model import LoopControl
 from pyplay.language.templating.unknowns.present import Present
 from pyplay.language.templating.unknowns.value import Unknown, expected_value
+from pyplay.state.lifecycle.triggers import TaskRunFactory
 from pyplay.state.plan.model.conditions import any_of
 from pyplay.state.plan.model.steps import WHOLE_TASK
 from pyplay.state.predict.worker.expectation import Reach
+from pyplay.state.predict.worker.forecast_log import ForecastLog
 from pyplay.state.predict.worker.item_probe import ItemProbe
 from pyplay.state.predict.worker.outside_calls import digest_of
 from pyplay.state.predict.worker.planned_conditions import PlannedConditions
@@ -33,20 +37,13 @@ from pyplay.state.recording.worker.attachments import Attachments, steps_of
 from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.state.recording.worker.task_recorder import TaskRecorder
 from pyplay.tasks.contract import outcome
+from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
+from pyplay.tasks.item_outcome import ItemOutcome
+from pyplay.tasks.item_run import ItemRun
+from pyplay.tasks.loops import Loop
 from pyplay.tasks.task_run import TaskHooks, TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ResultView
-    from pyplay.state.lifecycle.triggers import TaskRunFactory
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.loops import Loop
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 _SUMMARY_KEYS = ("changed", "skipped", "warnings", "deprecations")
 

@@ -7,11 +7,10 @@ A plan does not run the earlier tasks, so it cannot be sure of every variable:
   that follows from a guess leaves the task undecided, instead of failing it.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
+from pyplay.language.templating.scope import Scope
 from pyplay.language.templating.unknowns.value import Unknown, find_causing_unknown
 from pyplay.language.variables.read_watch import watched
 from pyplay.state.plan.model.forecast import GUESSED, NEW_FACTS, OPEN_ENDED, REGROUPS, Effect, Forecast
@@ -19,10 +18,7 @@ from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.state.predict.worker.forecast_log import ForecastLog, variables_of
 from pyplay.state.predict.worker.variable_files import VariableFiles
 from pyplay.tasks.contract.uncertainty import PlanRound, Uncertainty
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.scope import Scope
-    from pyplay.tasks.task_run import TaskRun
+lazy from pyplay.tasks.task_run import TaskRun
 
 _FAILURE_VARIABLES = ("ansible_failed_task", "ansible_failed_result")
 

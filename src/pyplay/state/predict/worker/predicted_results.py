@@ -11,22 +11,19 @@ A query of the `Forecast` returns the name of the earlier task that is responsib
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass
-from pyplay.base.source.shapes import ResultView, is_map
+from pyplay.base.source.shapes import ModuleOptions, ResultView, Variables, is_map
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.unknowns.present import Flaw, Present
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.resources.kinds import KINDS
 from pyplay.state.calls.protocol import CERTAIN
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.forecast import OPAQUE, Forecast
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions, Variables
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.plan.model.steps import Step
+lazy from pyplay.state.plan.model.steps import Step
 
 PREDICTED_RESULT_KEY = "_ansible_foreseen"
 """The result key that holds the `Unknown` which later tasks see instead of the result."""

@@ -12,28 +12,23 @@ reason. A `Present` says how far its value can be trusted: `Flaw.OUTDATED` if a 
 `Flaw.INVENTED` if it is the empty output that `--check` makes up for a command.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import BlockingLookup
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Variables, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.scope import MISSING
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.unknowns.present import Assumptions, Flaw, Present, Unset
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.state.plan.model.conditions import truth_of
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.contract import outcome
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.templar import Templar
-    from pyplay.state.predict.worker.predicted_results import ResultShape
-    from pyplay.state.predict.worker.previewer import Preview
-    from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.state.predict.worker.predicted_results import ResultShape
+lazy from pyplay.state.predict.worker.previewer import Preview
+lazy from pyplay.tasks.item_run import ItemRun
 
 # What a command registers under `--check`, which does not run it.
 _COMMAND_UNDER_CHECK: dict[str, Any] = {

@@ -17,13 +17,16 @@ from __future__ import annotations
 
 import asyncio
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source import inputs
 from pyplay.base.source.booleans import may_be_true, read_boolean
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import ModuleOptions, Result, is_map
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
+from pyplay.language.templating.templar import Templar
 from pyplay.language.templating.unknowns.present import Assumptions, Flaw
 from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.bounds import cost_of_keeping
@@ -31,7 +34,9 @@ from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.conditions import truth_of
+from pyplay.state.plan.model.forecast import Forecast
 from pyplay.state.plan.model.read_only_tasks import is_marked_read_only, is_reading_command
+from pyplay.state.plan.model.steps import Step
 from pyplay.state.predict.worker.extra_calls import can_ask_host, extra_call, tolerating_errors
 from pyplay.state.predict.worker.known_content import run_with_known_content
 from pyplay.state.predict.worker.probes import without_known_content
@@ -39,17 +44,8 @@ from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract.outcome import add_standard_keys
 from pyplay.tasks.interception import intercepted
 from pyplay.tasks.keywords import timeout_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.templar import Templar
-    from pyplay.state.plan.model.forecast import Forecast
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.predict.worker.item_probe import ItemProbe
-    from pyplay.tasks.parts import RemoteCall, SendCall
+from pyplay.tasks.parts import RemoteCall, SendCall
+lazy from pyplay.state.predict.worker.item_probe import ItemProbe
 
 # Without these options, a task still changes the same files in the same places.
 _OPTIONAL = ("attributes", "backup", "group", "mode", "owner", "selevel", "serole", "setype", "seuser", "validate")

@@ -11,14 +11,12 @@ answer.
 The functions fill in the item's `draft`. That holds its step, its module calls, and its effects on later tasks.
 """
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import ModuleOptions, Result, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.plan.model import traits
@@ -38,10 +36,7 @@ from pyplay.state.predict.worker.probes import (
 from pyplay.state.predict.worker.simulation import ExpectedWork
 from pyplay.state.recording.worker.item_recorder import uses_result
 from pyplay.tasks.predictions import LACKS
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.state.predict.worker.item_draft import ItemDraft
+lazy from pyplay.state.predict.worker.item_draft import ItemDraft
 
 
 def conclude_probe(draft: ItemDraft, args: ModuleOptions, answer: Result, classification: Classification) -> Result:

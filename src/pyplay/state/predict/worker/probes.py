@@ -13,12 +13,14 @@ forecast returns the name of the responsible task, or "".
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.source.shapes import ResultView, is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, ResultView, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.state.plan.model.forecast import OPAQUE, UNSEEN, Forecast, first_cause
@@ -26,12 +28,6 @@ from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.plan.model.traits import interfering_task, is_really_skipped, is_reloading_handler, may_ask_server
 from pyplay.state.plan.model.values import to_stored
 from pyplay.tasks.predictions import LACKS, PossibleObjects
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
 
 
 @dataclass(frozen=True, slots=True)

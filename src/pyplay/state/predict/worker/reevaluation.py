@@ -5,14 +5,17 @@ This finds out for each loop item whether it would run, and previews what it wou
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.blocking import BlockingLookup
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import ModuleOptions, Result, Variables, is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.templating.templar import Templar
+from pyplay.language.templating.unknowns.present import Assumptions
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.state.plan.model.conditions import truth_of
 from pyplay.state.plan.model.steps import WHOLE_TASK, Step, Verdict
@@ -23,14 +26,7 @@ from pyplay.state.predict.worker.probes import has_new_source
 from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.loops import evaluate_loop
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions, Result, Variables
-    from pyplay.language.templating.templar import Templar
-    from pyplay.language.templating.unknowns.present import Assumptions
-    from pyplay.state.predict.worker.item_probe import ItemProbe
+lazy from pyplay.state.predict.worker.item_probe import ItemProbe
 
 
 class Reach(NamedTuple):

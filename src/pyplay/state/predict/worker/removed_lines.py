@@ -7,18 +7,12 @@ Such a task is therefore left undecided, and the plan shows its arguments.
 The same goes for `ip http server` before `no ip http server`, and for a port that both tasks shut or enable.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator
 
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.state.plan.model.forecast import Effect
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 # A command that removes a line, alone or as the text of an XML element. The group is `vlan 20` for `no vlan 20`.
 _REMOVAL = re.compile(r"(?:^|>) ?(?:no|default|undo|delete|DELETE) ([^<]*[^< ])")

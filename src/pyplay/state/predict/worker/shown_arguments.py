@@ -4,12 +4,11 @@ An undecided loop has no arguments, since `{{ item }}` cannot be rendered, but i
 module that has not run has not said which of its options are secret, so its source is read for that.
 """
 
-from __future__ import annotations
-
 import ast
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
@@ -19,14 +18,9 @@ from pyplay.base.source.shapes import is_list, is_map
 from pyplay.base.source.vault import VaultText
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.values import to_stored
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.tasks.item_run import ItemRun
 
 
 def with_shown_arguments(step: Step, item: ItemRun) -> Step:

@@ -11,12 +11,11 @@ What cannot be rendered before the apply counts as it is written, with the varia
 calls a lookup, the item gets no digest, and so is always listed.
 """
 
-from __future__ import annotations
-
 import hashlib
 import shlex
+from collections.abc import Iterable
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.blocking import BlockingLookup
 from pyplay.base.diagnostics.errors import AuthorError
@@ -30,19 +29,13 @@ from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import Unknown, unknown_in
 from pyplay.scheduler.graph.expressions import analyze_text
 from pyplay.state.plan.model import traits
-from pyplay.state.plan.model.steps import Expectation, Verdict
+from pyplay.state.plan.model.steps import Expectation, Step, Verdict
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.recording.worker.attachments import Signature
 from pyplay.state.recording.worker.claiming import may_destroy
-from pyplay.state.recording.worker.item_recorder import contacts_host
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.remote import TaskRemote
+from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
+from pyplay.tasks.item_run import ItemRun
+from pyplay.tasks.remote import TaskRemote
 
 _KEYWORDS = (
     "async_seconds", "check_mode", "delay", "delegate_facts", "ignore_errors", "notify", "poll", "retries", "run_once",

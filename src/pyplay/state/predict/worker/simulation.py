@@ -10,19 +10,15 @@ works out the task's change from that state. Like every expectation, this change
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from enum import Enum
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource, text_digest
-from pyplay.state.plan.model.forecast import is_part
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.state.plan.model.forecast import Author, ExpectedChanges
+from pyplay.state.plan.model.forecast import Author, ExpectedChanges, is_part
 
 
 class _Unknown(Enum):

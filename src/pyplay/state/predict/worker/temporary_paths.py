@@ -1,11 +1,11 @@
 """Track the links that planned tasks may leave in temporary directories, since a write through one is a real change."""
 
-from __future__ import annotations
-
 import posixpath
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.plan.model.forecast import (
@@ -13,11 +13,7 @@ from pyplay.state.plan.model.forecast import (
     Forecast,
 )
 from pyplay.state.plan.model.traits import TEMPORARY_PATH, is_temporary_path
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 
 class TemporaryPaths:

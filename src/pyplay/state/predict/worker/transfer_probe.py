@@ -1,24 +1,17 @@
 """Probe a `synchronize` task with a dry run of rsync, since it makes no module call that could report resources."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import Result
 from pyplay.state.calls.transfers import dry_run
 from pyplay.state.plan.model.forecast import (
     UNSEEN,
 )
-from pyplay.state.plan.model.steps import CONTROLLER
+from pyplay.state.plan.model.steps import CONTROLLER, Transfer
 from pyplay.state.predict.worker.controller_files import ControllerFiles
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.state.plan.model.steps import Transfer
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
-    from pyplay.state.recording.worker.item_recorder import ItemRecorder
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.tasks.actions.base import ActionCall
 
 
 async def probe_transfer(call: ActionCall, recorder: ItemRecorder, forecasts: ForecastLog) -> tuple[Result, Transfer]:

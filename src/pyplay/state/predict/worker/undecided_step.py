@@ -8,15 +8,15 @@ Of `include_tasks: "{{ migration.stdout }}.yml"`, not even that much is known. I
 runs the included tasks without comparing them with the plan.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import Any
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import ModuleOptions, Result, is_list
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.plan.model import traits
@@ -27,15 +27,10 @@ from pyplay.state.plan.model.values import to_stored
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY, altered_facts
 from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.tasks.keywords import notifications_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.predict.worker.item_draft import ItemDraft
-    from pyplay.state.predict.worker.planned_lifecycle import PlannedLifecycle
-    from pyplay.tasks.contract.uncertainty import Uncertainty
+lazy from pyplay.plugins.network.commands import only_shows
+lazy from pyplay.state.predict.worker.item_draft import ItemDraft
+lazy from pyplay.state.predict.worker.planned_lifecycle import PlannedLifecycle
+lazy from pyplay.tasks.contract.uncertainty import Uncertainty
 
 
 def leave_undecided(
@@ -129,8 +124,6 @@ def _only_reads_device(task: Task, args: ModuleOptions) -> bool:
     """Whether the module of `task` is one that reads, or all its commands are known to."""
     if traits.is_read(task) or task.check_mode is True:
         return True
-    from pyplay.plugins.network.commands import only_shows  # noqa: PLC0415  # only for devices
-
     listed = args.get("commands") or args.get("command")
     commands = listed if is_list(listed) else [listed]
     return all(isinstance(command, str) and only_shows(command) for command in commands)

@@ -7,13 +7,12 @@
 For the apply's side, see `apply.controller.changed_variables`.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
-from typing import TYPE_CHECKING
 
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import ModuleOptions
+from pyplay.language.playbook.model import Play
 from pyplay.language.playbook.vars_files import choices
 from pyplay.language.templating.scope import Scope, unwrapped
 from pyplay.language.templating.unknowns.value import Unknown
@@ -21,11 +20,7 @@ from pyplay.language.variables.scope import VariableScope
 from pyplay.state.plan.model.forecast import Effect, first_cause
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.predict.worker.controller_files import ControllerFiles
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.language.playbook.model import Play
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 _DIRECTORIES = ("group_vars", "host_vars")
 _WORDS = "words of commands on the controller"  # the name of a forecast that has them as its marks

@@ -1,20 +1,14 @@
 """For `--skip-unchanged`, attach to a planned task's result which variables it has read, also of other hosts."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from pyplay.base.dataclass import replace
+from pyplay.language.templating.scope import Scope
 from pyplay.language.variables.read_watch import host_of, watched
 from pyplay.state.recording.worker.attachments import Attachments, VariableReads
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.language.templating.scope import Scope
-    from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.tasks.run_mode import RunnableTask
-    from pyplay.tasks.task_run import TaskRun
+lazy from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.tasks.run_mode import RunnableTask
+lazy from pyplay.tasks.task_run import TaskRun
 
 
 class WatchedTask:

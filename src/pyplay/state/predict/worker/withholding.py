@@ -8,30 +8,24 @@ A withheld task passes that on, through `ForecastLog.withheld`, to the variables
 notifies and the tasks that it includes. If it would end a run with `--check`, all later tasks are withheld.
 """
 
-from __future__ import annotations
-
 from contextvars import ContextVar
-from typing import TYPE_CHECKING
 
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.language.templating.own_variables import IS_FOR_OPTION
+from pyplay.language.templating.scope import Scope
+from pyplay.language.templating.templar import Templar
 from pyplay.language.variables.read_watch import host_of, watched
 from pyplay.resume.journal import names_set_by
 from pyplay.scheduler.render import without_effects
 from pyplay.state.plan.model.conditions import truth_of
+from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.values import KEYWORD
 from pyplay.tasks.includes import INCLUDES
-
-if TYPE_CHECKING:
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.templating.scope import Scope
-    from pyplay.language.templating.templar import Templar
-    from pyplay.state.predict.worker.forecast_log import ForecastLog
-    from pyplay.tasks.actions.base import ActionCall
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
+lazy from pyplay.tasks.actions.base import ActionCall
 
 _VARIABLE = "ansible_check_mode"
 _RESULT_KEYWORDS = frozenset({

@@ -7,25 +7,18 @@
   kept while later applies skip the action.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.kinds.action_hosts import ACTION_HOSTS, HostsByAddress
 from pyplay.ledger.kinds.host_record import Action, Edit, HostRecord, edit_records, records_by_host
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import action_digest
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Plan, Step, Verdict
 from pyplay.state.plan.model.traits import restarts
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Plan, Step
 
 
 def is_action(step: Step) -> bool:

@@ -5,25 +5,18 @@ removal must not make its content readable again. A command may write outside th
 compared with the plan, which saw each path before any command ran.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from itertools import dropwhile
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.claims import Report, own_attributes
+from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kept import FOUND, INTERIM
+from pyplay.ledger.resources.model import Resource, ResourceId
 from pyplay.state.plan.model.reports import key_of
-from pyplay.state.plan.model.steps import HostPlan, Step, Verdict
-
-if TYPE_CHECKING:
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.observed_files import ObservedChanges
-    from pyplay.ledger.resources.model import Resource, ResourceId
-    from pyplay.state.plan.model.steps import Plan
+from pyplay.state.plan.model.steps import HostPlan, Plan, Step, Verdict
+lazy from pyplay.ledger.observed_files import ObservedChanges
 
 
 class CommandFiles:

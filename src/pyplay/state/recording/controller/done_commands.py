@@ -1,29 +1,21 @@
 """Record the commands that `creates` or `removes` made unnecessary when an apply ended, so that drift checks them."""
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable, Iterator
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.read_log import STATE, TASK
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.kinds.host_record import CommandPath, Edit, HostRecord
 from pyplay.state.calls.secrecy import holds_secret
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.recording.worker.attachments import reads_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.secrets import SecretTexts
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.language.templating.secrets import SecretTexts
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class Conditions:

@@ -5,35 +5,28 @@ command's edit is the apply's own change, and not drift. A manual edit before th
 reading from before the apply tells the two apart.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, changed_since_apply
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.readings import Reading, changed_files, manifest_of, unread_paths
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.selection import Entries
+from pyplay.ledger.store.sql import Ledger
+from pyplay.run.project import Project
 from pyplay.state.calls.direct_calls import call_hosts
 from pyplay.state.inspection.machine_state import MachineState
 from pyplay.state.inspection.readers import apply_readers
 from pyplay.state.inspection.state_reader import Request
 from pyplay.state.plan.model.reports import claimant_of, key_of
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Plan, Step, Verdict
 from pyplay.state.recording.controller.new_readings import Intact
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping
-
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Plan, Step
 
 
 def read_unchecked(project: Project, ledger: Ledger, stack: str, plan: Plan) -> dict[Key, Intact]:

@@ -4,26 +4,20 @@ A second scan follows at the apply's end. What differs between the two is the ap
 as an unmanaged change. See `inspection.baseline_update`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
+from pyplay.base.source.shapes import JsonObject
 from pyplay.language.playbook.addresses import Address
+from pyplay.language.playbook.model import Play
+from pyplay.scheduler.context import Observer, RunContext
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.state.calls.direct_calls import OpenPlay
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.recording.controller.first_reading import may_change_files
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.language.playbook.model import Play
-    from pyplay.scheduler.context import Observer, RunContext
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.inspection.baseline_update import BaselineUpdate
-    from pyplay.state.lockout.login_guard import LoginGuard
-    from pyplay.state.plan.model.steps import Plan
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.state.inspection.baseline_update import BaselineUpdate
+lazy from pyplay.state.lockout.login_guard import LoginGuard
 
 
 class FirstScans(ForwardingObserver):

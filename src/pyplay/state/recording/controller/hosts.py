@@ -7,31 +7,25 @@ Both keep the ledger from being trusted where it is out of date: a file on a rei
 wrote, and must not be pruned.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.machines import review
 from pyplay.ledger.model import CONTROLLER
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.recording.controller.opening import stack_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.language.inventory.model import Inventory
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
+lazy from pyplay.language.inventory.model import Inventory
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.recording.controller.recovery import recover
 
 
 def resolve_intents(project: Project, ledger: Ledger, hosts: Collection[str] | None = None) -> None:
     """Resolve the intents that an interrupted apply left open on `hosts` (default: the hosts of the plays)."""
     if INTENT.names(ledger):
-        from pyplay.state.recording.controller.recovery import recover  # noqa: PLC0415  # only after a crash
-
         # A run of the whole playbook also resolves the playbook's intents on hosts that are no longer in its plays.
         # Passing the stack to `recover` selects those. A run on only some hosts passes None.
         is_limited = hosts is not None or project.options.limit

@@ -11,23 +11,16 @@ An intent is deleted once the outcome of its call is recorded. It stays open whi
 An intent holds the ledger entry that the change would lead to, whose one claim names the task.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.intent import INTENT, replace_intents
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import ChangeRecord, Claim, Key, Transaction
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.selection import Selection
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.ledger.model import ChangeRecord, Claim, Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Step
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.plan.model.steps import Step
 
 
 class IntentCloser:

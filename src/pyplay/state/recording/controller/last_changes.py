@@ -9,21 +9,15 @@ leaves other plans valid, even if one of its commands has the current time in it
 `HostRecord.changes` has one `LastChange` for each run that is the last to have changed some task.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cache
-from typing import TYPE_CHECKING
 
 from pyplay.history.pending_work import task_key
 from pyplay.ledger.kinds.host_record import Edit, HostRecord, LastChange, edit_records, records_by_host
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.basis import planned_hosts
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Plan
+from pyplay.state.plan.model.steps import Plan
 
 _Changes = tuple[LastChange, ...]
 

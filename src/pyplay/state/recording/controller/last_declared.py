@@ -9,23 +9,17 @@ resource: a task with `when: not installed.stat.exists` does so only once.
 So the document is small: for each host it has the last run, and only the claims that this run did not declare.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
 from itertools import takewhile
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.kinds.last_declared import LAST_DECLARED, DeclaringRun, HostRuns
 from pyplay.ledger.kinds.run import read_runs
+from pyplay.ledger.model import Claim, Document, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-
-    from pyplay.ledger.model import Claim, Document, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.plan.model.steps import Plan
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.state.plan.model.steps import Plan
 
 ClaimId = tuple[str, int]
 """The host of a claim, and its `Claim.order`: the number that it got when it was first recorded."""

@@ -10,50 +10,44 @@ and written together, at the latest before the next task is sent. Each write has
 A plan writes nothing. It uses only the base class, `MachineTracker`, which notes the machines that answer.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.source.read_log import LOG, ReadLog
+from pyplay.base.source.shapes import JsonObject
 from pyplay.language.playbook.addresses import with_hidden_keys
+from pyplay.language.playbook.model import Task
 from pyplay.ledger import machines
 from pyplay.ledger.documents import update
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.locks import Locks
 from pyplay.ledger.machine_records import recording_transaction
-from pyplay.ledger.model import ACTION
+from pyplay.ledger.model import ACTION, Claim, Key
 from pyplay.ledger.observed_files import ObservedChanges
 from pyplay.ledger.prefetch import prefetched
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.state.calls.routes import identity_key
-from pyplay.state.recording.worker.attachments import notes_of, steps_of
+from pyplay.state.recording.worker.attachments import LedgerNotes, notes_of, steps_of
 from pyplay.tasks.contract.interrupts import UNINTERRUPTED
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Generator, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.locks import Locks
-    from pyplay.ledger.model import Claim, Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.ledger.writer import Writer
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.recording.controller.intent_closer import IntentCloser
-    from pyplay.state.recording.controller.read_records import Renewals
-    from pyplay.state.recording.worker.attachments import LedgerNotes
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.contract.executor import StoppedTask
-    from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.ledger.claims import Report
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.writer import Writer, file_of
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.state.recording.controller import intent_closer
+lazy from pyplay.state.recording.controller.intent_closer import IntentCloser
+lazy from pyplay.state.recording.controller.read_records import Renewals
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.tasks.contract.executor import StoppedTask
+lazy from pyplay.tasks.contract.messages import Round, TaskResult
 
 _MAX_PENDING_REPORTS = 1000  # write once this many reports are pending
 _MAX_WRITE_DELAY = 0.5  # seconds
@@ -180,15 +174,11 @@ class LedgerRecorder(MachineTracker):
     @property
     def _intents(self) -> IntentCloser:
         if self._closer is None:
-            from pyplay.state.recording.controller import intent_closer  # noqa: PLC0415
-
             self._closer = intent_closer.IntentCloser(self._ledger, self._run)
         return self._closer
 
     @cached_property
     def _writer(self) -> Writer:
-        from pyplay.ledger.writer import Writer  # noqa: PLC0415
-
         is_apply = self._locks is not None
         # Only an apply replaces tainted resources, so only an apply clears that mark.
         return Writer(self._ledger, self._run, untaints=is_apply, is_partial=self.is_partial)
@@ -294,8 +284,6 @@ class LedgerRecorder(MachineTracker):
 
     def _warn_if_undone(self, report: Report) -> None:
         """Warn if an edit, as by `lineinfile`, restores the content that an earlier `copy` of this run overwrote."""
-        from pyplay.ledger.writer import file_of  # noqa: PLC0415
-
         resource = report.resource
         overwritten = self._overwritten[report.claim.host]
         manages_whole_file = report.key.kind == "path" and "content" in report.claim.watched

@@ -4,24 +4,19 @@ from __future__ import annotations
 
 import json
 from collections import Counter, defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
+from pyplay.base.source.shapes import JsonObject
 from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.kinds.moves import moves_since
-from pyplay.ledger.model import ACTION
+from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry
 from pyplay.ledger.moves import move_change
 from pyplay.ledger.resources.kept import INTERIM
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Change
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
+from pyplay.ledger.resources.model import Attributes, Change
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class Goal(NamedTuple):

@@ -12,24 +12,18 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from typing import NamedTuple
 
 from pyplay.base.source.shapes import is_list
+from pyplay.ledger.claims import Report
 from pyplay.ledger.drift import groups_of, watched_groups
-from pyplay.ledger.readings import FILE_ATTRIBUTES, Reading, changed_files, expected_state
+from pyplay.ledger.model import Claim, LedgerEntry
+from pyplay.ledger.readings import FILE_ATTRIBUTES, FileState, Manifest, Reading, changed_files, expected_state
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.resources.model import FILE_CONTENT, Attributes
 from pyplay.ledger.writer import file_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.readings import FileState, Manifest
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.state.inspection.trees import TreeState
-
+lazy from pyplay.state.inspection.trees import TreeState
 
 _ALL = frozenset({*FILE_ATTRIBUTES, "target"})
 _ACCESS = frozenset({"owner", "group", "mode"})

@@ -7,12 +7,9 @@ project's `site.yml` in a shared ledger, or another encryption key.
 The ledger is opened as it looks after the renames under `moved`. `locks_of` makes the locks for an operation.
 """
 
-from __future__ import annotations
-
 import shlex
 from contextlib import ExitStack
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import Diagnostic
@@ -23,14 +20,13 @@ from pyplay.ledger.errors import LedgerError, rekeyed_error
 from pyplay.ledger.kinds.key import KEY
 from pyplay.ledger.location import default_stack, ledger_key, ledger_location, root_of
 from pyplay.ledger.locks import Locks
+from pyplay.ledger.moves import Move, check_order, moves_of
 from pyplay.ledger.projects import check_project
 from pyplay.ledger.store.sql import Ledger, connect
 from pyplay.report.shown import printable
 from pyplay.run.console import write_err
-
-if TYPE_CHECKING:
-    from pyplay.ledger.moves import Move
-    from pyplay.run.project import Project
+lazy from pyplay.ledger.store.moved import MovedLedger
+lazy from pyplay.run.project import Project
 
 _SAMPLE = 50  # how many encrypted values a key is tried on
 
@@ -70,8 +66,6 @@ def _with_moves(project: Project, ledger: Ledger) -> Ledger:
         if move.kind == "stack" and project.settings.ledger_url:  # in a shared ledger, it may be another project's
             hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
             check_project(ledger, move.old, project_of(project), hint)
-    from pyplay.ledger.store.moved import MovedLedger  # noqa: PLC0415  # few playbooks have moves
-
     return MovedLedger(ledger, moves)
 
 
@@ -83,8 +77,6 @@ def _moves(project: Project) -> list[Move]:
         if raw_moves == []:
             continue
         origin = getattr(raw_moves, "origin", None) or play.origin
-        from pyplay.ledger.moves import check_order, moves_of  # noqa: PLC0415
-
         for move in moves_of(raw_moves, origin):
             names_in_use = {"host": project.inventory.hosts, "stack": (stack_of(project),)}
             if move.old in names_in_use.get(move.kind, ()):

@@ -8,13 +8,11 @@
   until it stops.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections import defaultdict
-from contextlib import nullcontext
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
 
 from pyplay.history.pending_work import PendingKind, PendingWork
 from pyplay.ledger.documents import update
@@ -27,15 +25,11 @@ from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.selection import Fetched, Selection
 from pyplay.run.pending_work.store import PendingStore
 from pyplay.run.stack_names import playbooks_of_command
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-    from contextlib import AbstractContextManager
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.calls.direct_mode import DirectAccess
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
+lazy from pyplay.state.calls.direct_mode import DirectAccess
 
 
 class LedgerWork:
@@ -183,8 +177,6 @@ def ended_units(project: Project, ledger: Ledger, pending: Mapping[str, Iterable
         by_machine[unit.machine].append(unit)
     if not by_machine:
         return set()
-    from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # it loads the workers' code
-
     calls = {machine: partial(_have_ended, [unit.name for unit in units]) for machine, units in by_machine.items()}
     ended: set[PendingWork] = set()
     for machine, answer in call_hosts(project, ledger, calls).items():

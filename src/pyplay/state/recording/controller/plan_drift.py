@@ -4,31 +4,24 @@ The probe of an archive says only that the files differ from it, and not which s
 probed at all. So those resources are read, and compared with their readings.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
+from pyplay.language.playbook.model import Task
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import resource_name
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import join_names, one_line
+from pyplay.run.project import Project
 from pyplay.state.inspection.comparing import compare
 from pyplay.state.inspection.state_reader import deciding_claim
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import key_of
-from pyplay.state.plan.model.steps import Expectation, Verdict
+from pyplay.state.plan.model.steps import Expectation, Plan, Step, Verdict
 from pyplay.state.recording.controller.first_reading import read_claims, unchecked_claims
 from pyplay.state.recording.controller.last_declared import is_given_up
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Plan, Step
 
 
 def warn_of_drift(project: Project, ledger: Ledger, stack: str, plan: Plan) -> None:

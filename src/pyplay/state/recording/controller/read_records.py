@@ -21,38 +21,33 @@ from __future__ import annotations
 import hashlib
 import os
 from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache, cached_property, partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.source import inputs, read_log
 from pyplay.base.source.read_log import Read
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.walk import tasks_of
+from pyplay.ledger.checkout import Checkout
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.drift import groups_of, watched_groups
+from pyplay.ledger.kinds.base import DocumentKind
 from pyplay.ledger.kinds.reads import READS, ReadSet
 from pyplay.ledger.kinds.renaming import stack_and_host
 from pyplay.ledger.kinds.renewals import RENEWALS, Renewal, claims_of, restricted_to
 from pyplay.ledger.kinds.superseded import SUPERSEDED
 from pyplay.ledger.kinds.tasks import TASKS
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import Claim, Document, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_documents
 from pyplay.ledger.selection import Entries, Selection
-from pyplay.state.recording.worker.attachments import notes_of, reads_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.checkout import Checkout
-    from pyplay.ledger.kinds.base import DocumentKind
-    from pyplay.ledger.model import Claim, Document, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.recording.worker.attachments import TaskReads
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.state.recording.worker.attachments import TaskReads, notes_of, reads_of
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.project import Project
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 _ALL_HOSTS = ""  # in place of a host's name
 

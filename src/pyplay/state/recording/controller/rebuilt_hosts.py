@@ -1,19 +1,13 @@
 """Track the stacks that have not run on a host since it was rebuilt. `ledger.machines` sets `rebuilt_since`."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterator
 
 from pyplay.history.findings import DRIFT, Finding
 from pyplay.ledger.kinds.host_record import edit_records, no_longer_rebuilt, read_records
 from pyplay.ledger.kinds.projects import PROJECTS
 from pyplay.run.stack_names import playbooks_of_stack
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.project import Project
 
 
 def forget_rebuilt(ledger: Ledger, stack: str, hosts: Collection[str] | None) -> None:

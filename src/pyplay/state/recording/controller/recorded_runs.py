@@ -6,10 +6,8 @@ writes that document, and sets up the `LedgerRecorder` that writes the resources
 `join_stack` checks and records which project a stack belongs to, and which key the workspace has.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Generator, Iterable
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.model import Severity
@@ -22,8 +20,12 @@ from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.model import Document, Transaction
 from pyplay.ledger.old_secrets import adding_secrets
 from pyplay.ledger.projects import record_project
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import one_line
 from pyplay.run.console import write_err
+from pyplay.scheduler.context import Observer
+from pyplay.scheduler.rollout import Rollout
+from pyplay.state.plan.model.steps import Basis
 from pyplay.state.recording.controller.last_declared import ClaimId, LastDeclared
 from pyplay.state.recording.controller.ledger_recorder import LedgerRecorder
 from pyplay.state.recording.controller.opening import (
@@ -38,15 +40,7 @@ from pyplay.state.recording.controller.sources import record_sources, sources_di
 from pyplay.state.recording.controller.used_secrets import noting_secrets
 from pyplay.state.recording.git import git_of
 from pyplay.state.recording.worker.ledger_view import LedgerView
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.rollout import Rollout
-    from pyplay.state.plan.model.steps import Basis
+lazy from pyplay.run.project import Project
 
 
 class Recording:

@@ -5,12 +5,10 @@ it as pre-existing, and never remove it. So the open intents are compared with t
 is recorded as pyplay's, and its handlers become pending.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
+from collections.abc import Collection, Mapping
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.history.pending_work import notification_work
@@ -18,18 +16,14 @@ from pyplay.ledger import intents
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.lock_names import scope_lock
 from pyplay.ledger.locks import locks_of_others
+from pyplay.ledger.store.sql import Ledger
+from pyplay.run.project import Project
 from pyplay.state.calls.direct_calls import call_hosts
+from pyplay.state.calls.direct_mode import DirectAccess, DirectCall
 from pyplay.state.inspection.machine_state import MachineState
 from pyplay.state.inspection.readers import intent_reader
+from pyplay.state.inspection.state_reader import StateReader
 from pyplay.state.recording.controller.pending_work import in_ledger
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.calls.direct_mode import DirectAccess, DirectCall
-    from pyplay.state.inspection.state_reader import StateReader
 
 _SECONDS_OUTSIDE_INVENTORY = 60
 

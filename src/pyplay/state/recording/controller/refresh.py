@@ -15,33 +15,40 @@ the hosts. `record` writes the new readings, which `new_readings` computes.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.config.settings import WATCHED_BY_DEFAULT
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import JsonObject
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.claims import own_attributes
+from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.drift import drifted_attributes
+from pyplay.ledger.kinds.host_record import CommandPath, Edit
 from pyplay.ledger.kinds.secret_runs import SECRET_RUNS
-from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Transaction
+from pyplay.ledger.model import ACTION, AS_RECORDED, CONTROLLER, Claim, Key, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import in_groups, prefetched, with_blobs
 from pyplay.ledger.readings import Reading, expected_state, manifest_digests, manifest_of, store_manifest
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import resource_name
+from pyplay.ledger.resources.model import Attributes, Resource, resource_name
 from pyplay.ledger.selection import Entries, Selection
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import join_names, one_line
+from pyplay.run.project import Project
 from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.state.calls.direct_mode import ANSWER, DirectMode, on_open_machines
 from pyplay.state.inspection.baseline_update import BaselineUpdate
 from pyplay.state.inspection.differences import Override
 from pyplay.state.inspection.machine_state import MachineState
 from pyplay.state.inspection.readers import apply_readers, digests_of_directories
+from pyplay.state.inspection.scanning import Scanner
 from pyplay.state.inspection.state_reader import Request, StateReader, deciding_claim
 from pyplay.state.inspection.trees import recursive_aspects
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.recording.controller.done_commands import Conditions, command_paths_of, replacing_command_paths
 from pyplay.state.recording.controller.new_readings import (
     Intact,
@@ -55,22 +62,9 @@ from pyplay.state.recording.controller.new_readings import (
 )
 from pyplay.state.recording.controller.secret_writes import SecretWrites
 from pyplay.state.recording.worker.attachments import notes_of, steps_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.kinds.host_record import CommandPath, Edit
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes, Resource
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.run.worker_session import WorkerSession
-    from pyplay.state.inspection.scanning import Scanner
-    from pyplay.state.lockout.login_guard import LoginGuard
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.run.worker_session import WorkerSession
+lazy from pyplay.state.lockout.login_guard import LoginGuard
 
 _MAX_NAMES = 20
 _NO_DRIFT = "these resources changed after their tasks ran; a change during the run does not count as drift"

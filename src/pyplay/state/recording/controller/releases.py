@@ -15,22 +15,18 @@ from __future__ import annotations
 
 import shlex
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.kinds.intent import all_intents
-from pyplay.ledger.model import CONTROLLER
+from pyplay.ledger.kinds.run import RunRecord
+from pyplay.ledger.model import CONTROLLER, LedgerEntry
 from pyplay.ledger.revisions import has_revision
 from pyplay.state.recording.controller.net_changes import NetChanges
 from pyplay.state.recording.controller.revisions import runs_by_stack
 from pyplay.state.recording.controller.rollout_recorder import unfinished_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class _Attempt(NamedTuple):

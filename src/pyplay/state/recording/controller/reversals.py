@@ -12,22 +12,16 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Callable, Collection, Iterable, Sequence
+from typing import NamedTuple
 
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.codec import dumps, portable_arguments
+from pyplay.ledger.codec import RowCodec, dumps, portable_arguments
 from pyplay.ledger.kinds.host_record import Edit, HostRecord
-from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.model import Key
+from pyplay.ledger.resources.model import FILE_CONTENT, Resource
 from pyplay.state.plan.model.reports import key_of
-from pyplay.state.plan.model.steps import Verdict
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Sequence
-
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.steps import Step
+from pyplay.state.plan.model.steps import Step, Verdict
 
 
 def _subject_of(host: str, step: Step, resource: Resource) -> Key:

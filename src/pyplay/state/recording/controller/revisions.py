@@ -4,21 +4,15 @@ The records of the runs name their revisions, and `ledger.revisions` has the fil
 names the run that it `rolls_back_to`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from itertools import accumulate, islice
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.kinds.moves import MOVES, moves_after
 from pyplay.ledger.kinds.run import RunRecord, read_runs
 from pyplay.ledger.moves import Move, apply_moves
 from pyplay.ledger.revisions import added_sizes, drop_revisions
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 KEPT_REVISIONS = 20
 """How many revisions of each stack are kept. The newest one that has succeeded is kept in any case."""

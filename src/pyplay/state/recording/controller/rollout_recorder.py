@@ -1,31 +1,23 @@
 """Record in the ledger how each play of a run went through its hosts, so that removals can follow the same batches."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import fields
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.ledger.kinds.moves import moves_since
-from pyplay.ledger.kinds.run import RunFields, amend, read_runs
-from pyplay.ledger.moves import apply_moves
+from pyplay.ledger.kinds.run import RunFields, RunRecord, amend, read_runs
+from pyplay.ledger.moves import Move, apply_moves
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.render import without_effects
 from pyplay.scheduler.rollout import Rollout
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.ledger.moves import Move
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import Round, TaskResult
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.tasks.contract.messages import Round, TaskResult
 
 
 class RolloutRecorder(ForwardingObserver):

@@ -3,34 +3,28 @@
 Such a run has no plan. So the stack's entries say which machines its hosts reach, and as which users.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import JsonObject
+from pyplay.language.playbook.model import Play, Task
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.selection import Entries
+from pyplay.ledger.store.sql import Ledger
+from pyplay.scheduler.context import Observer, RunContext
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.gather import inherited_fields
 from pyplay.state.calls.direct_calls import OpenPlay
 from pyplay.state.inspection.baseline_update import BaselineUpdate
 from pyplay.state.inspection.scanning import Scan, login_route
 from pyplay.state.recording.controller.hosts import hosts_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.worker_session import WorkerSession
-    from pyplay.scheduler.context import Observer, RunContext
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.run.worker_session import WorkerSession
+lazy from pyplay.scheduler.iterator import PlayIterator
 
 
 class RunScans(ForwardingObserver):

@@ -1,24 +1,16 @@
 """Mark the files into which a command may have written a secret, so that no diff shows it."""
 
-from __future__ import annotations
+from collections.abc import Callable, Iterable
 
-from typing import TYPE_CHECKING
-
-from pyplay.ledger.model import LAYOUT, SECRET_TEXT
-from pyplay.ledger.resources.model import FILE_CONTENT
+from pyplay.ledger.model import LAYOUT, SECRET_TEXT, Claim, Document, Key, LedgerEntry
+from pyplay.ledger.resources.model import FILE_CONTENT, Attributes
 from pyplay.ledger.secret_runs import content_claims, with_stack_checked
 from pyplay.report.old_text import layout_of
 from pyplay.state.inspection.file_texts import applied_text
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-
-    from pyplay.ledger.model import Claim, Document, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.recording.controller.new_readings import OwnChanges
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.recording.controller.new_readings import OwnChanges
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class SecretWrites:

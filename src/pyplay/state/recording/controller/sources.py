@@ -8,12 +8,11 @@ If `extra` is still named but cannot be read, no apply may start: it would remov
 the playbook writes, such as a load balancer's pool.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
+from collections.abc import Callable, Sequence
+from collections.abc import Set as AbstractSet
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.source import inputs
@@ -23,16 +22,11 @@ from pyplay.ledger.codec import dumps
 from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.kinds.sources import SOURCES
 from pyplay.ledger.location import root_of
+from pyplay.ledger.store.sql import Ledger
 from pyplay.scheduler.selection import refreshes_inventory
 from pyplay.state.recording.controller.opening import project_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from collections.abc import Set as AbstractSet
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Basis
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.plan.model.steps import Basis
 
 
 def sources_of(project: Project) -> tuple[str, ...]:

@@ -4,20 +4,15 @@ A step is known by its signature, a digest of all that decides what it does (see
 Its arguments may be secret, so `HostRecord.steps` has only a keyed digest of that.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.ledger.kinds.host_record import Edit, HostRecord, StepDigests, records_by_host
 from pyplay.ledger.machines import is_other_machine
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.basis import planned_hosts
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Plan, Step
+from pyplay.state.plan.model.steps import Plan, Step
 
 _IDENTITY: tuple[str, ...] = ("id", "host_key")  # the names of the values in `StepDigests.machine`
 

@@ -1,27 +1,19 @@
 """Record that a run has been undone, and restore the read records that its resources had before it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Iterable
 from functools import partial
 from itertools import takewhile
-from typing import TYPE_CHECKING
 
 from pyplay.history.pending_work import task_key
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.kinds.renewals import RENEWALS, claims_of, restricted_to
-from pyplay.ledger.kinds.run import amend, read_runs
+from pyplay.ledger.kinds.run import RunRecord, amend, read_runs
 from pyplay.ledger.kinds.superseded import SUPERSEDED
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import Claim, Transaction
 from pyplay.ledger.moves import apply_moves
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.ledger.model import Claim
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def record_undone(ledger: Ledger, stack: str, name: str) -> None:

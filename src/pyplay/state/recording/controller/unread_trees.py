@@ -1,19 +1,13 @@
 """Record the trees that `synchronize` copied to a host from another machine, which a drift check cannot read."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection
 
 from pyplay.ledger.kinds.host_record import Edit, HostRecord
 from pyplay.state.calls.transfers import is_transfer
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.recording.worker.attachments import steps_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection
-
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 _SECRET = "(secret)"  # noqa: S105  # shown in place of one
 

@@ -4,25 +4,25 @@ A regular run may put a password into a file with `shell`. A later drift check m
 the vault. See `ledger.old_secrets` and `ledger.secret_runs` for what is stored.
 """
 
-from __future__ import annotations
-
+from collections.abc import Generator
 from contextlib import closing, contextmanager, suppress
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
 from pyplay.run.timeouts import without_hanging
+from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.scheduler.context import Observer
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.ledger.documents import update
+lazy from pyplay.ledger.model import CONTROLLER, Transaction
+lazy from pyplay.ledger.old_secrets import adding_secrets
+lazy from pyplay.ledger.secret_runs import with_secret_run
+lazy from pyplay.ledger.store.schema import is_current
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.iterator import PlayIterator
+lazy from pyplay.state.recording.controller.opening import key_problem, open_ledger
+lazy from pyplay.tasks.contract.messages import TaskResult
 
 
 class _UnreportedWork(ForwardingObserver):
@@ -64,9 +64,6 @@ def noting_secrets(project: Project, ledger: Ledger | None, observer: Observer) 
 
 
 def _open_and_write(project: Project, hosts: set[str]) -> None:
-    from pyplay.ledger.store.schema import is_current  # noqa: PLC0415  # most runs have no secret
-    from pyplay.state.recording.controller.opening import key_problem, open_ledger  # noqa: PLC0415
-
     with closing(open_ledger(project)) as ledger:
         # A regular run neither makes a workspace, nor upgrades a ledger that colleagues use with an older release.
         if ledger.lineage() and is_current(ledger.database) and not key_problem(ledger):
@@ -74,11 +71,6 @@ def _open_and_write(project: Project, hosts: set[str]) -> None:
 
 
 def _write(project: Project, ledger: Ledger, hosts: set[str]) -> None:
-    from pyplay.ledger.documents import update  # noqa: PLC0415
-    from pyplay.ledger.model import CONTROLLER, Transaction  # noqa: PLC0415
-    from pyplay.ledger.old_secrets import adding_secrets  # noqa: PLC0415
-    from pyplay.ledger.secret_runs import with_secret_run  # noqa: PLC0415
-
     machines = {*hosts, CONTROLLER}  # a host with a local connection is recorded as the controller
 
     def build_transaction() -> Transaction:

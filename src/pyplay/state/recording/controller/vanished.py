@@ -7,28 +7,21 @@ An entry is dropped only when two applies in a row have not declared it. So an u
 entries of the one before, and a drift check can then report what is missing.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
 from functools import cached_property, partial
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.run import read_runs
-from pyplay.ledger.model import Key, Ownership, Transaction
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.prefetch import each_scope, in_groups
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.selection import Entries
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.recording.controller.last_declared import LastDeclared
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Plan
 
 
 def forget_vanished(ledger: Ledger, stack: str, plan: Plan, missing: Iterable[Key]) -> None:

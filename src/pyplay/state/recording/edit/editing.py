@@ -6,10 +6,8 @@ managing one. No host is contacted. Each edit takes the ledger's locks, so that 
 A pattern is matched against an entry's key, such as `web1:path:/etc/motd`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import spellings
@@ -19,18 +17,13 @@ from pyplay.ledger.kinds.intent import INTENT, all_intents, replace_intents
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.renaming import Renaming
 from pyplay.ledger.lock_names import scope_lock
-from pyplay.ledger.model import WORKSPACE, Ownership, Transaction
+from pyplay.ledger.model import WORKSPACE, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.moves import move_of
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.recording.controller.opening import locks_of, record_key
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 
 def matches(entry: LedgerEntry, patterns: Sequence[str], stack: str | None = None) -> bool:

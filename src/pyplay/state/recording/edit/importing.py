@@ -5,35 +5,28 @@ The command makes a plan, which reveals the resources that the playbooks manage,
 state in which it found them. They do not count as created by pyplay unless the user passes `--own`.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Sequence
 from contextlib import closing
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.claims import Report
 from pyplay.ledger.documents import update
 from pyplay.ledger.lock_names import scope_lock
+from pyplay.ledger.locks import Locks
 from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change
+from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.writer import Writer
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import planned_reports
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Basis, Plan, Verdict
 from pyplay.state.plan.render.plan_text import pluralize
 from pyplay.state.recording.controller.opening import open_ledger
 from pyplay.state.recording.controller.recorded_runs import Recording, join_stack
 from pyplay.state.recording.controller.sources import sources_digest
 from pyplay.state.recording.edit.editing import check_each_matches, matches
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.locks import Locks
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Basis, Plan
+lazy from pyplay.run.project import Project
 
 
 def record_existing(

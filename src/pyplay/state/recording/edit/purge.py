@@ -4,10 +4,8 @@ The undo data of a run holds what that run has replaced. So to remove a rotated 
 lose its undo data, too. Only its revision, which has the new secret, can stay.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterator, Sequence
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
@@ -18,6 +16,7 @@ from pyplay.ledger.kinds.revision import REVISION
 from pyplay.ledger.kinds.run import RunRecord, read_runs
 from pyplay.ledger.model import WORKSPACE, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.revisions import drop_revisions
+from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.store.trimming import present_stack, purge_runs, runs_with_records
 from pyplay.ledger.superseded import drop_superseded
 from pyplay.report.shown import join_names
@@ -26,12 +25,7 @@ from pyplay.state.plan.render.plan_text import pluralize
 from pyplay.state.recording.controller.opening import check_recorded_key, locks_of
 from pyplay.state.recording.edit.editing import check_exists, matches
 from pyplay.tasks.contract.terminal import ControllerTerminal
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 _LIST_HINT = "`pyplay runs applied` lists the runs and their stacks"
 

@@ -4,33 +4,25 @@ The new key is on disk before anything is encrypted with it. The workspace chang
 step can be repeated. So after an interruption, the same command finishes the job.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from pathlib import Path
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.source.git import ignored_files, top_of
 from pyplay.base.state import state_directory
-from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, ensure_key_file, find_key
+from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, Key, ensure_key_file, find_key
 from pyplay.history.rekeying import HistoryRekeying
 from pyplay.history.sharing import Sharing
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import WORKSPACE
 from pyplay.ledger.store import rekeying
-from pyplay.ledger.store.sql import in_workspace
+from pyplay.ledger.store.sql import Ledger, in_workspace
 from pyplay.report.shown import join_names
 from pyplay.state.recording.controller.opening import check_recorded_key, has_recorded_key, locks_of, record_key
 from pyplay.state.recording.edit.editing import check_exists
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from pathlib import Path
-
-    from pyplay.base.user_key import Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 
 def rekey(project: Project, ledger: Ledger, key_file: Path) -> Iterator[str]:

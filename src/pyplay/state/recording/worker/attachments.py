@@ -7,18 +7,16 @@ read.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Mapping
+from typing import Any, NamedTuple
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.read_log import Read
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Key
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.tasks.item_outcome import ItemOutcome
+lazy from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.base.source.read_log import Read
+lazy from pyplay.ledger.claims import Report
+lazy from pyplay.ledger.model import Key
+lazy from pyplay.state.plan.model.steps import Step
+lazy from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.tasks.item_outcome import ItemOutcome
 
 
 class LedgerNotes(NamedTuple):

@@ -10,37 +10,31 @@ The ledger outlives the playbook and its variables. So it gets:
 `str.__str__` turns a string from YAML, which carries its origin, into plain data that can be stored.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.blocking import BlockingLookup, without_blocking
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import inputs
+from pyplay.base.source.shapes import JsonObject
 from pyplay.base.source.vault import Secret
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.location import path_in_project
 from pyplay.ledger.model import ENVIRONMENT, SENT_FILES
+from pyplay.state.calls.examine import Finding
 from pyplay.state.calls.secrecy import Secrecy, has_credentials, holds_secret, without_diff
 from pyplay.state.inspection.file_texts import SentText
 from pyplay.state.plan.model.read_only_tasks import leaves_nothing
-from pyplay.state.plan.model.steps import only_changes_caches
+from pyplay.state.plan.model.steps import Call, only_changes_caches
 from pyplay.state.plan.model.traits import is_harmless, never_changed
 from pyplay.state.plan.model.values import to_stored
 from pyplay.tasks.keywords import notifications_of
 from pyplay.transport.shipping.call_status import CallState
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.state.calls.examine import Finding
-    from pyplay.state.plan.model.steps import Call
-    from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.tasks.item_run import ItemRun
 
 
 def step_fields(item: ItemRun, key: str, route: JsonObject, calls: Sequence[Call], *, has_run: bool) -> dict[str, Any]:

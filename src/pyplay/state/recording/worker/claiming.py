@@ -15,24 +15,18 @@ removal can do the same when the task is gone. `Claimant` finds these three.
 The module's functions tell from a call's action and arguments alone whether it may manage or destroy resources.
 """
 
-from __future__ import annotations
-
 from functools import cache
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.source.shapes import JsonObject, ModuleOptions
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import loop_key
-from pyplay.language.templating.scope import unwrapped
+from pyplay.language.templating.scope import Scope, unwrapped
 from pyplay.language.variables.scope import VariableScope
 from pyplay.ledger.model import CONTROLLER
 from pyplay.state.calls.routes import route_of
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.language.templating.scope import Scope
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
+lazy from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.transport.connection.base import BecomeOptions, ConnectionOptions
 
 ABSENT_STATES = ("absent", "removed", "absent_from_fstab")
 """The values of the option `state` with which a module removes its resource."""

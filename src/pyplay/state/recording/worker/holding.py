@@ -10,34 +10,28 @@ give it facts and variables.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import field
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.state.calls.examine import JOB_STATUS, Finding, Terms, examine
 from pyplay.state.plan.model.traits import is_read, never_changed
 from pyplay.tasks.actions.base import NO_JOB_KEY
-from pyplay.tasks.parts import PREFETCHED, RECHECK
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.language.playbook.sections import Section
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.recording.worker.claiming import Claimant
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.parts import RemoteCall
+from pyplay.tasks.parts import PREFETCHED, RECHECK, RemoteCall
+lazy from pyplay.language.playbook.sections import Section
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.recording.worker.claiming import Claimant
+lazy from pyplay.tasks.context import TaskContext
+lazy from pyplay.tasks.item_run import ItemRun
 
 HELD = "held"
 """The `Resource.cause` of a resource that a held call would have changed."""

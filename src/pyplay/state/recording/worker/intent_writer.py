@@ -7,24 +7,18 @@ The controller deletes a task's intents before it sends the next task. So a task
 has none, which saves reading them. If that is wrong, the write fails with a conflict, and is repeated after a read.
 """
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Sequence
 
 from pyplay.ledger import intents
+from pyplay.ledger.claims import Report
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.model import Document
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.selection import Fetched, Selection
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Document
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class IntentWriter:

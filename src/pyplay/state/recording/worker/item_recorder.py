@@ -13,19 +13,21 @@ look-ahead, the same item may be started twice. In this file, `str.__str__` turn
 origin, into plain data that can be stored.
 """
 
-from __future__ import annotations
-
 import asyncio
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, HostUnreachable, RunnerEnded, RunnerError
 from pyplay.base.source.prefixes import short_name
+from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.keywords import RESULT_READERS
 from pyplay.language.playbook.model import Task, TaskKind
+from pyplay.language.templating.templar import Templar
 from pyplay.ledger.resources.bounds import cost_of_keeping
+from pyplay.ledger.resources.model import Resource
 from pyplay.state.calls.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.state.calls.protocol import CANDIDATES, IDS
 from pyplay.state.plan.model.steps import CONTROLLER, Call, Ending, Step, TaskKeywords, Verdict
@@ -37,21 +39,14 @@ from pyplay.state.recording.worker.claiming import Claimant, may_destroy
 from pyplay.state.recording.worker.protected_calls import check_unprotected
 from pyplay.tasks.context import RemoteRequest
 from pyplay.tasks.contract.values import variable
+from pyplay.tasks.item_outcome import ItemOutcome
+from pyplay.tasks.item_run import ItemRun
 from pyplay.tasks.parts import ActionOptions, ItemParts, RemoteCall, SendCall
 from pyplay.tasks.task_run import NO_GATE, TaskRun
+from pyplay.transport.connection.base import ConnectionOptions
 from pyplay.transport.connection.kinds import DEVICE_ACTIONS, DEVICE_KINDS
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.templating.templar import Templar
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.state.plan.model.replacements import Replacement
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.state.plan.model.replacements import Replacement
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 type Examiner = Callable[[RemoteCall], Awaitable[Finding]]
 

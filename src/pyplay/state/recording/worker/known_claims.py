@@ -4,26 +4,19 @@ On a host that is already configured, nearly every task would only repeat its cl
 once, and keeps a hash of each claim, called its fingerprint. A report with the same fingerprint need not be sent.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import NO_DIFF
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import belongs_to
-from pyplay.ledger.model import PLAIN_TEXT, SECRET_TEXT, Unreadable
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.recording.worker.round_reads import RoundReads
-    from pyplay.state.recording.worker.seen_machines import SeenMachines
+from pyplay.ledger.model import PLAIN_TEXT, SECRET_TEXT, Claim, LedgerEntry, Unreadable
+from pyplay.ledger.resources.model import Attributes
+lazy from pyplay.ledger.claims import Report
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.recording.worker.round_reads import RoundReads
+lazy from pyplay.state.recording.worker.seen_machines import SeenMachines
 
 
 class KnownClaims:

@@ -4,28 +4,25 @@ from __future__ import annotations
 
 import sys
 from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.ledger.prefetch import GROUP_SIZE
 from pyplay.ledger.selection import Entries, Selection
 from pyplay.state.calls.examine import Terms
 from pyplay.state.calls.read_ahead import ExpectedCall, ReadAhead, may_read_ahead
 from pyplay.tasks.lookahead.early_answers import may_be_sent_early
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.recording.worker.claiming import Claimant
-    from pyplay.state.recording.worker.round_reads import RoundReads
-    from pyplay.state.recording.worker.seen_machines import SeenMachines
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.parts import RemoteCall
+from pyplay.tasks.parts import RemoteCall
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.recording.worker.claiming import Claimant
+lazy from pyplay.state.recording.worker.round_reads import RoundReads
+lazy from pyplay.state.recording.worker.seen_machines import SeenMachines
+lazy from pyplay.tasks.item_run import ItemRun
 
 _PROBE = Terms(identify=True, is_probe=True)
 

@@ -8,41 +8,37 @@ controller would otherwise have to process every resource of every host.
 other questions, each with its own cache and in a module of its own.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.base.source.shapes import ModuleOptions
+from pyplay.ledger.claims import Report
+from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import bindings_of
-from pyplay.ledger.model import IDENTITY
+from pyplay.ledger.model import IDENTITY, Key
 from pyplay.ledger.observed_files import ObservedFiles
+from pyplay.ledger.resources.model import Resource
 from pyplay.ledger.selection import Entries
+from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.user_directories import left_homes, user_directories
 from pyplay.state.plan.model.reports import action_report, reports_of
+from pyplay.state.plan.model.steps import Step
 from pyplay.state.recording.worker.attachments import LedgerNotes
 from pyplay.state.recording.worker.known_claims import KnownClaims, entries_in
 from pyplay.state.recording.worker.round_reads import RoundReads
 from pyplay.state.recording.worker.seen_machines import SeenMachines
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.claims import Report
-    from pyplay.ledger.errors import LedgerError
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.inspection.file_texts import SentText
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.recording.worker.holding import Holding
-    from pyplay.state.recording.worker.intent_writer import IntentWriter
-    from pyplay.state.recording.worker.last_calls import LastCalls
-    from pyplay.state.recording.worker.protection import Protections
-    from pyplay.state.recording.worker.recorded_answers import RecordedAnswers
-    from pyplay.state.recording.worker.recorded_ids import RecordedIds
-    from pyplay.state.recording.worker.rule_records import RuleRecords
+lazy from pyplay.history.pending_work import name_digest, task_key
+lazy from pyplay.state.inspection.file_texts import SentText, blobs_for
+lazy from pyplay.state.recording.worker import intent_writer, last_calls, recorded_answers, recorded_ids, rule_records
+lazy from pyplay.state.recording.worker.holding import Holding
+lazy from pyplay.state.recording.worker.intent_writer import IntentWriter
+lazy from pyplay.state.recording.worker.last_calls import LastCalls
+lazy from pyplay.state.recording.worker.protection import Protections
+lazy from pyplay.state.recording.worker.recorded_answers import RecordedAnswers
+lazy from pyplay.state.recording.worker.recorded_ids import RecordedIds
+lazy from pyplay.state.recording.worker.rule_records import RuleRecords
 
 
 class _RunningTask:
@@ -95,28 +91,20 @@ class LedgerView:
     @cached_property
     def lifecycle(self) -> RuleRecords:
         """The ledger entries and task history that lifecycle rules need."""
-        from pyplay.state.recording.worker import rule_records  # noqa: PLC0415  # rarely needed in regular runs
-
         return rule_records.RuleRecords(self.ledger, self.reads, self.stack, is_planning=not self.records)
 
     @cached_property
     def ids(self) -> RecordedIds:
         """The recorded ids of the stack's cloud resources."""
-        from pyplay.state.recording.worker import recorded_ids  # noqa: PLC0415  # few runs need it
-
         return recorded_ids.RecordedIds(self.ledger, self.stack)
 
     @cached_property
     def _recorded_answers(self) -> RecordedAnswers:
-        from pyplay.state.recording.worker import recorded_answers  # noqa: PLC0415  # only `--no-refresh` needs it
-
         return recorded_answers.RecordedAnswers(self.ledger, self.stack)
 
     @cached_property
     def last_calls(self) -> LastCalls:
         """The calls that a plan expects its tasks to make."""
-        from pyplay.state.recording.worker import last_calls  # noqa: PLC0415  # only a plan needs it
-
         return last_calls.LastCalls(self.ledger, self.reads, self.stack, self.machines)
 
     def recorded_resources(self, machine: str, claimant: tuple[str, ...], args: ModuleOptions) -> tuple[Resource, ...]:
@@ -130,8 +118,6 @@ class LedgerView:
         """
         if not (subjects := self.loads.get(host)):
             return False
-        from pyplay.history.pending_work import name_digest, task_key  # noqa: PLC0415  # rarely needed
-
         if item is not None:
             return task_key(address) + name_digest(item) in subjects
         task = task_key(address)
@@ -179,8 +165,6 @@ class LedgerView:
     @cached_property
     def intent_writer(self) -> IntentWriter:
         """Writes the intents of an apply."""
-        from pyplay.state.recording.worker import intent_writer  # noqa: PLC0415  # only an apply needs it
-
         return intent_writer.IntentWriter(self.ledger, self.run)
 
     def _running_task(self, host: str, address: str) -> _RunningTask:
@@ -234,8 +218,6 @@ class LedgerView:
         texts = ()
         sent = {digest: text for task in tasks for digest, text in task.texts.items()}
         if new_reports and sent:
-            from pyplay.state.inspection.file_texts import blobs_for  # noqa: PLC0415
-
             texts = tuple(blobs_for(new_reports, sent, self._saved_texts, self.ledger.codec))
         return LedgerNotes(
             tuple(new_reports), tuple(machines), intent_scopes, was_disconnected, confirmed, texts, error

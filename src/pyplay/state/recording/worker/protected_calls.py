@@ -4,23 +4,16 @@ The arguments alone do not say what a call removes: `file: state=absent` on /srv
 So the call is first tried in check mode, and what it would destroy is compared with the rules in the ledger.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Awaitable, Callable
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.recording.worker.claiming import machine_behind
-from pyplay.state.recording.worker.protection import destruction_of
+from pyplay.state.recording.worker.protection import Protections, destruction_of
 from pyplay.tasks.actions.base import ActionRefused
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    from pyplay.state.recording.worker.protection import Protections
-    from pyplay.tasks.context import RemoteRequest, TaskContext
-    from pyplay.tasks.parts import RemoteCall
+from pyplay.tasks.parts import RemoteCall
+lazy from pyplay.tasks.context import RemoteRequest, TaskContext
 
 
 async def check_unprotected(

@@ -6,11 +6,10 @@ Plans and removals are checked as a whole before anything changes (`check_tasks`
 has predicted is checked just before it is sent (`protected_calls`).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, islice
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic
@@ -21,11 +20,7 @@ from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.plan.model.reports import key_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.state.plan.model.steps import Plan
+from pyplay.state.plan.model.steps import Plan
 
 RULE = "prevent_destroy"
 _DESTRUCTIVE_VERBS = {Change.REMOVE: "remove", Change.REPLACE: "replace", Change.CREATE_THEN_REMOVE: "replace"}

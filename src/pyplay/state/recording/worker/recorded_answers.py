@@ -8,21 +8,18 @@ after all.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.ledger.codec import portable_arguments
+from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.state.recording.worker.known_claims import entries_in, is_reliable
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class _RecordedCall(NamedTuple):

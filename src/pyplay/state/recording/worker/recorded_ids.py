@@ -7,20 +7,17 @@ address is not used if only its position tells the task from another one.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.blocking import refuse_ahead
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.resources.cloud import ById, texts_at
-from pyplay.ledger.resources.declarations import has_any_value
+from pyplay.ledger.resources.declarations import Declaration, has_any_value
 from pyplay.state.calls.protocol import IDS
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim
-    from pyplay.ledger.resources.declarations import Declaration
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.ledger.model import Claim
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.tasks.item_run import ItemRun
 
 
 class _Record(NamedTuple):

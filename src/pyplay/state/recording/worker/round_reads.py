@@ -1,17 +1,11 @@
 """Read the ledger once for all hosts that start a task together in a worker, to save a round trip for each."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.prefetch import GROUP_SIZE, prefetched
 from pyplay.ledger.selection import Entries, Selection
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class RoundReads:

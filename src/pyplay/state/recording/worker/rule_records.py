@@ -5,30 +5,25 @@ managed before. Asking the database each time would be slow, so each machine's e
 tasks do is added, so a rule that an earlier task has just set holds at once.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.language.playbook.addresses import with_hidden_keys
+from pyplay.language.playbook.model import Play, Task
 from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.fired_triggers import changed_elsewhere
-from pyplay.ledger.model import WATCHES
+from pyplay.ledger.model import WATCHES, Key, LedgerEntry
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import key_of, reports_of
+from pyplay.state.plan.model.steps import Step
 from pyplay.state.recording.worker.protection import RULE, Protections
 from pyplay.state.recording.worker.trigger_history import TriggerHistory
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.scheduler.graph.lineage import Lineage
-    from pyplay.state.plan.model.replacements import Watch
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.recording.worker.round_reads import RoundReads
+lazy from pyplay.scheduler.graph import lineage
+lazy from pyplay.scheduler.graph.lineage import Lineage
+lazy from pyplay.state.plan.model.replacements import Watch
+lazy from pyplay.state.recording.worker.round_reads import RoundReads
 
 
 class RuleRecords:
@@ -134,8 +129,6 @@ class RuleRecords:
 
     def lineage(self, play: Play) -> Lineage:
         """Return the tasks of `play` that are known so far."""
-        from pyplay.scheduler.graph import lineage  # noqa: PLC0415  # only for replace_triggered_by
-
         if play.id not in self._lineages:
             self._lineages[play.id] = lineage.Lineage(play)
         self._lineages[play.id].add(self._started.pop(play.id, ()))

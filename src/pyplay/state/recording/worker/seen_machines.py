@@ -8,25 +8,19 @@ The ledger has a record of the machine behind each name, and accepts a report on
 The controller keeps the records up to date, from the identities that are collected here.
 """
 
-from __future__ import annotations
-
+from collections.abc import Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import MachineRecord, is_other_machine
 from pyplay.state.calls.routes import cluster_variables, connection_variables_of, identity_key
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.claims import Report
-    from pyplay.state.recording.worker.round_reads import RoundReads
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.transport.connection.base import ConnectionOptions
-
+lazy from pyplay.ledger.claims import Report
+lazy from pyplay.state.recording.worker.round_reads import RoundReads
+lazy from pyplay.tasks.item_run import ItemRun
+lazy from pyplay.transport.connection.base import ConnectionOptions
 
 _CONNECTION_VARIABLES = "words"
 """The stored key for `ansible_host` and the like, which reach a machine even after it has left the inventory."""

@@ -10,32 +10,24 @@ A prune needs this to tell why a resource is no longer declared. Only some reads
 `base.source.read_log` collects the reads of each keyword and option, and this module sorts them into a `TaskReads`.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterator
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import read_log
 from pyplay.base.source.read_log import LOG, Part, Read, ReadLog
 from pyplay.base.source.shapes import is_list
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.language.playbook.model import Task
+from pyplay.language.templating.read_hook import Call
 from pyplay.state.recording.worker.attachments import NO_READS, Attachments, TaskReads
+from pyplay.tasks.context import TaskContext
+from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.includes import INCLUDES
-from pyplay.tasks.run_mode import RunMode
-from pyplay.tasks.task_run import NO_GATE
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from pyplay.language.playbook.model import Task
-    from pyplay.language.templating.read_hook import Call
-    from pyplay.tasks.context import TaskContext
-    from pyplay.tasks.contract.messages import Round, TaskResult
-    from pyplay.tasks.run_mode import RunnableTask
-    from pyplay.tasks.task_run import TaskGate
-
+from pyplay.tasks.run_mode import RunMode, RunnableTask
+from pyplay.tasks.task_run import NO_GATE, TaskGate
 
 _NAMING_OPTIONS = frozenset({
     "_raw_params", "_variable_params", "attr", "chain", "db", "dest", "destfile", "entity", "exact_count", "exclude",

@@ -7,25 +7,20 @@ controller, which makes the plan or writes the ledger.
 The task runs under its replay key, so that an apply gets the same lookups and random values as its plan.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Awaitable, Callable, Mapping
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.state.calls.secrecy import protect_prompt_answers
+from pyplay.state.plan.snapshot.replay_keys import ReplayKey
 from pyplay.state.recording.worker.attachments import Attachments, steps_of
 from pyplay.state.recording.worker.item_recorder import ItemRecorder, replay_key_of
+from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.item_outcome import ItemOutcome
+from pyplay.tasks.item_run import ItemRun
+from pyplay.tasks.parts import ItemParts
 from pyplay.tasks.task_run import TaskHooks, TaskRun
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
-
-    from pyplay.state.plan.snapshot.replay_keys import ReplayKey
-    from pyplay.state.recording.worker.ledger_view import LedgerView
-    from pyplay.tasks.contract.messages import TaskResult
-    from pyplay.tasks.item_outcome import ItemOutcome
-    from pyplay.tasks.item_run import ItemRun
-    from pyplay.tasks.parts import ItemParts
+lazy from pyplay.state.recording.worker.ledger_view import LedgerView
 
 
 class TaskRecorder:

@@ -9,17 +9,14 @@ rule again.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.resources.model import Change
 from pyplay.state.plan.model.steps import WHOLE_TASK, Step, Verdict
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.state.plan.model.replacements import Watch
+lazy from pyplay.state.plan.model.replacements import Watch
 
 
 class ChangeEvent(NamedTuple):

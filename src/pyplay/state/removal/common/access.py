@@ -1,21 +1,14 @@
 """Recognize the resources that let somebody in: accounts, keys, sudo rules, logins and open ports."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
-from pyplay.ledger.model import Ownership
+from pyplay.base.source.shapes import ModuleOptions
+from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.ledger.resources.declarations import has_any_value
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.render.access_lines import lists_logins
 from pyplay.state.removal.common.existing import has_system_id, is_declared_whole
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
 
 _PASSWORD_FILE = re.compile(r"htpasswd[^/]*$")
 _GRANTS_NOTHING = re.compile(r"\s*($|Defaults\b|@include|#(?!\d))")  # a line of sudoers

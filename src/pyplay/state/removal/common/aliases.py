@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.removal.common.dispositions import keep_needed, other_claims
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.state.plan.model.steps import Plan
 
 
 class _ManagedResource(NamedTuple):

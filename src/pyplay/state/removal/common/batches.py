@@ -8,31 +8,27 @@ play, its removals from the other plays are made in that batch too, since the ho
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import field
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.compile import compile_play
+from pyplay.language.playbook.model import Play
 from pyplay.language.playbook.walk import tasks_of
+from pyplay.ledger.model import Key
 from pyplay.report.shown import join_names
 from pyplay.run.variables import LazyVariables
 from pyplay.scheduler.play_run import without_omitted
 from pyplay.scheduler.render import Renderer, without_effects
 from pyplay.scheduler.rollout import Rollout, order_hosts, rollout_of
-from pyplay.state.plan.model.removals import Disposition, by_machine
+from pyplay.state.plan.model.removals import Disposition, Removal, by_machine
 from pyplay.state.recording.controller.rollout_recorder import manages_resources
 from pyplay.state.removal.common.order import RemovalOrder
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play
-    from pyplay.ledger.model import Key
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.run.project import Project
 
 _MAX_LISTED_BATCHES = 6
 

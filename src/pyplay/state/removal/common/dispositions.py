@@ -12,26 +12,20 @@ For an implied resource, such as a package's dependency, `Claim.along` lists the
 stays for as long as one of them stays.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS, kind_of
-from pyplay.ledger.resources.model import resource_name
+from pyplay.ledger.resources.model import Attributes, ResourceId, resource_name
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.calls.protocol import IDS
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.needs import needs_of, users_of
 from pyplay.state.removal.common.services import is_ssh_server
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.resources.model import Attributes, ResourceId
 
 type Rules = Callable[[LedgerEntry, Claim], UndoRule]
 

@@ -13,28 +13,21 @@ Only the host knows whether a package ships a resource, or pyplay's login needs 
 `Removal.matched_by` is set, which means that the resource was not named by its exact key.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable, Iterator
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.source.booleans import read_boolean
 from pyplay.language.playbook.addresses import Address
-from pyplay.ledger.model import Ownership
+from pyplay.ledger.model import Claim, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import MEMBERSHIP, kind_of
+from pyplay.ledger.store.sql import Ledger
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.recording.edit.editing import matches_pattern
 from pyplay.state.removal.common.dispositions import as_existing, can_be_forced
 from pyplay.state.removal.common.paths import is_drop_in, is_system_path
 from pyplay.state.removal.common.services import is_ssh_server
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.removals import Removal
 
 EVERY_TASK = "*"
 _SYSTEM_IDS = (range(1000), range(60001, 65536))  # such accounts, like `nobody`, come with the system or a package

@@ -1,16 +1,10 @@
 """Find the dependencies of a recorded resource: its directories, what its task has stated, and its task's users."""
 
-from __future__ import annotations
+from collections.abc import Iterable
 
-from typing import TYPE_CHECKING
-
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.source.shapes import JsonObject
 
 
 def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:

@@ -14,27 +14,20 @@ Most removals delete something. A removal that `returns` does the opposite: an u
 edges are therefore mostly reversed, so that a directory is recreated before its file.
 """
 
-from __future__ import annotations
-
 import heapq
 import posixpath
 from bisect import bisect
 from collections import Counter, defaultdict
+from collections.abc import Hashable, Iterable, Iterator
 from enum import IntEnum, auto
-from typing import TYPE_CHECKING
 
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.resources.kinds import Stage, kind_of
 from pyplay.ledger.resources.model import ResourceId
-from pyplay.state.plan.model.removals import Disposition
+from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.needs import needs_of, users_of
 from pyplay.state.removal.common.paths import is_within
 from pyplay.state.removal.common.services import is_unit_file, may_need_server, starts_service
-
-if TYPE_CHECKING:
-    from collections.abc import Hashable, Iterable, Iterator
-
-    from pyplay.state.plan.model.removals import Removal
 
 
 class Edge(IntEnum):

@@ -4,8 +4,6 @@ No package lists `/etc/hosts` or `/etc/fstab`, and nothing on a host tells who m
 exists so that files can come and go. The host also checks that no package names the file.
 """
 
-from __future__ import annotations
-
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 

@@ -4,29 +4,20 @@ The ledger records an account under the host whose task has created it. But in a
 every node. pyplay cannot tell a cluster from independent servers, so a real leftover needs `destroy --only`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Collection, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.ledger.model import CONTROLLER
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.model import CONTROLLER, Claim, Key, LedgerEntry
+from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.basis import planned_hosts
-from pyplay.state.plan.model.removals import Disposition
+from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.plan.model.reports import key_of
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.removal.common.dispositions import keep_needed, other_claims
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Sequence
-
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import ResourceId
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.plan.model.steps import Plan
 
 
 class Replicas:

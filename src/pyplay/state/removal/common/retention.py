@@ -15,15 +15,15 @@ file goes.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import field
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS, kind_of
-from pyplay.ledger.resources.model import text_digest
+from pyplay.ledger.resources.model import Resource, ResourceId, text_digest
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.state.plan.model.removals import NOTHING_PRESERVED, Disposition, Preserved, Removal
 from pyplay.state.removal.common.dispositions import (
@@ -42,11 +42,6 @@ from pyplay.state.removal.common.dispositions import (
 from pyplay.state.removal.common.needs import needs_of, users_of
 from pyplay.state.removal.common.order import in_order
 from pyplay.state.removal.common.services import is_unit_file
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-
-    from pyplay.ledger.resources.model import Resource, ResourceId
 
 FUTURE_RUN = "~"  # the names of runs sort by time, and this sorts after all of them
 _PLANNED_STACK = ""  # stands for the stack that is being planned

@@ -11,24 +11,17 @@ A resource that a prune or destroy gives up on, such as an edited file, is left.
 back if the user names the resource, its role or its task, or allows its data to go.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Iterable, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.model import Key, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.model import ResourceId
+from pyplay.ledger.store.sql import Ledger
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.recording.edit.editing import as_stored, matches, matching_entries
 from pyplay.state.removal.common.dispositions import forced
 from pyplay.state.removal.common.existing import ExistingResources
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Sequence
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import ResourceId
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.removals import Removal
 
 
 class Selection:

@@ -1,16 +1,9 @@
 """Recognize the resources and removals that concern services, such as unit files and the SSH server."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from pyplay.language.playbook.action_table import traits_of
+from pyplay.ledger.model import Key
 from pyplay.ledger.resources.kinds import KINDS
-from pyplay.state.plan.model.removals import Disposition
-
-if TYPE_CHECKING:
-    from pyplay.ledger.model import Key
-    from pyplay.state.plan.model.removals import Removal
+from pyplay.state.plan.model.removals import Disposition, Removal
 
 
 def is_unit_file(key: Key) -> bool:

@@ -4,24 +4,17 @@ A stack is named after its playbook's file. So after `site.yml` is renamed to `w
 resource, and `destroy web.yml` would remove nothing without saying why.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections import Counter
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.location import is_other_project, root_of
-from pyplay.state.plan.model.removals import Disposition
+from pyplay.ledger.store.sql import Ledger
+from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.edit.editing import matching_entries
 from pyplay.state.removal.common.dispositions import other_claims
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.run.project import Project
 
 
 def stack_notes(project: Project, ledger: Ledger, stack: str, removals: Sequence[Removal]) -> Iterator[str]:

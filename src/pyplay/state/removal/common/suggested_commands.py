@@ -1,21 +1,15 @@
 """Write the command lines that a prune or destroy suggests, with the same ledger and hosts as the user's own."""
 
-from __future__ import annotations
-
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator, Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.model import LedgerEntry
 from pyplay.report.shown import join_names
+from pyplay.state.plan.model.removals import Orphans
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.common.existing import EVERY_TASK
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.run.request import RunRequest
-    from pyplay.state.plan.model.removals import Orphans
+lazy from pyplay.run.request import RunRequest
 
 PRE_POST_OPTION = "--run-pre-post-tasks"
 _LEDGER_OPTIONS = ("vault_id", "vault_password_file", "ask_vault_pass", "workspace")

@@ -6,20 +6,16 @@ their key is not available, they are replaced by the values with which the host 
 `ledger/resources/kept.py` lists all keys.
 """
 
-from __future__ import annotations
-
 import json
 from functools import reduce
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.resources.kept import merge_undo_data, with_texts
+from pyplay.ledger.resources.model import Attributes
 from pyplay.state.removal.common.undo_rules import bare_name
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.plan.model.removals import Removal
 
 _CAUTIOUS_UNDO_DATA = {
     "written": False,  # pyplay has not written the file's content, so the file is not deleted

@@ -7,29 +7,22 @@ resource stays on its host.
 In a table, `remove=True` or `restore=True` means that pyplay does it with its own code, and does not call the module.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from functools import cache, cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.prefixes import POSIX_PREFIX, short_name
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.action_table import DATA
-from pyplay.ledger.model import Ownership
-from pyplay.ledger.resources.declarations import Declarations, has_any_value
+from pyplay.ledger.model import Claim, LedgerEntry, Ownership
+from pyplay.ledger.resources.declarations import Declaration, Declarations, has_any_value
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.plan.model.values import to_stored
 from pyplay.tasks.actions.tables import read_table
 from pyplay.transport.shipping.search import builtin_directory
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.declarations import Declaration
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.plan.model.removals import Removal
 
 
 def bare_name(module: str) -> str:

@@ -7,17 +7,13 @@ Several machines may claim one resource on a server, such as a database, but onl
 the data and secrets of one host, so it still runs on the machine of its own claim.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_map
 from pyplay.ledger.model import ON_DESTROY, Claim
 from pyplay.state.plan.model.removals import OWNER, Disposition, Removal
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
 
 
 def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[Removal]:

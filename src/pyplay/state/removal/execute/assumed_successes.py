@@ -1,16 +1,10 @@
 """Correct the answers of check mode for the removals that depend on a resource which is yet to be recreated."""
 
-from __future__ import annotations
-
 import posixpath
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.plan.model.removals import Obstacle, Removal, RemovalAnswer, Status
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.ledger.resources.model import ResourceId
 
 
 def with_assumed_successes(removals: Sequence[Removal], outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:

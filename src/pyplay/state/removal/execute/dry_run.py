@@ -4,33 +4,24 @@ The tasks that set their variables run once, on the hosts as they are now. A var
 error. A task that fails is only a warning: it may fail because of the very change that is to be undone.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING, cast
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from typing import cast
 
 from pyplay.base.dataclass import replace
-from pyplay.history.pending_work import PendingKind, handler_key
+from pyplay.history.pending_work import ByHost, PendingKind, handler_key
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.language.templating.scope import MISSING
 from pyplay.report.shown import join_names
 from pyplay.run.dependencies import analyses_of
-from pyplay.scheduler.context import Observer
-from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
+from pyplay.scheduler.batch import Batch
+from pyplay.scheduler.context import Observer, RunContext
+from pyplay.scheduler.graph.profiles import Profiles, names_set_by, sets_any_name
 from pyplay.scheduler.graph_run.targets import TaskNeeds
-from pyplay.state.removal.execute.partial_runs import OnHosts
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.history.pending_work import ByHost
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.graph.profiles import Profiles
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.state.removal.execute.partial_runs import PartialRuns
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.scheduler.iterator import PlayIterator
+from pyplay.state.removal.execute.partial_runs import OnHosts, PartialRuns
+from pyplay.tasks.contract.messages import TaskResult
 
 
 class DryRun(Observer):

@@ -1,25 +1,18 @@
 """Write the removals of a prune, destroy or undo to the history, from which the status is made."""
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Generator, Iterable, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING
 
 from pyplay.history.attempts import REVERTED
-from pyplay.ledger.model import IDENTITY
+from pyplay.ledger.model import IDENTITY, Key
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.run.stack_names import playbooks_of_command
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.state.removal.common.dispositions import describe
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Generator, Iterable, Sequence
-
-    from pyplay.ledger.model import Key
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
 
 
 class HistorySteps:

@@ -1,25 +1,20 @@
 """Decide which hosts an apply, destroy or undo is about, and tell the user which ones it skips."""
 
-from __future__ import annotations
-
 import shlex
+from collections.abc import Collection
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.inventory.patterns import select_names
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.machine import MACHINE
+from pyplay.ledger.model import Claim
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.steps import CONTROLLER
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.ledger.model import Claim
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.lockout.login_guard import LoginGuard
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.lockout.login_guard import LoginGuard
 
 
 class HostSelection:

@@ -6,41 +6,35 @@ playbook that belong to them (see `partial_runs`). A host that fails in any of t
 run, the scheduler then decides whether the next batch begins, and omits that host from the later plays.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import nullcontext
 from copy import copy
 from functools import cached_property
 from itertools import groupby
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import AD_HOC
 from pyplay.language.inventory.model import LOCALHOST_NAMES
+from pyplay.language.playbook.model import Play
 from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import join_names
 from pyplay.run.console import Console
-from pyplay.scheduler.context import Observer
+from pyplay.run.project import Project
+from pyplay.scheduler.context import Observer, RunContext
 from pyplay.state.calls.direct_calls import OpenPlay, base_directory, copy_with_last_cluster
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
+from pyplay.tasks.run_mode import RunMode
+lazy from pyplay.run.worker_session import WorkerSession
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.state.lockout.login_guard import LoginGuard
+lazy from pyplay.state.removal.common.batches import RemovalBatch
+lazy from pyplay.state.removal.execute.remover import Remover
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Sequence
-
-    from pyplay.base.diagnostics.errors import AuthorError
-    from pyplay.language.playbook.model import Play
-    from pyplay.run.project import Project
-    from pyplay.run.worker_session import WorkerSession
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.context import RunContext
-    from pyplay.state.lockout.login_guard import LoginGuard
-    from pyplay.state.removal.common.batches import RemovalBatch
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.tasks.run_mode import RunMode
-
-    CarryOut = Callable[[RemovalBatch], Collection[str]]  # makes a batch's removals, and returns failed hosts
+type CarryOut = Callable[[RemovalBatch], Collection[str]]  # makes a batch's removals, and returns failed hosts
 
 # The play has no hosts, so the test of logins never takes it for a host's last play. Its keywords override the user's
 # settings.

@@ -8,21 +8,18 @@ names its exact key.
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import groups_of
 from pyplay.state.plan.model.removals import Removal, RemovalAnswer, Status
 from pyplay.state.removal.common.services import is_ssh_server, new_service_state
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.state.calls.direct_mode import DirectAccess
+lazy from pyplay.state.calls.direct_mode import DirectAccess
 
 _SUDO_RULES = re.compile(r"(/usr/local)?/etc/(sudoers|doas\.conf|(sudoers|doas)\.d/.+)")
 _SUDO_PACKAGES = ("sudo", "sudo-rs", "doas", "opendoas")

@@ -3,21 +3,15 @@
 If the task was deleted, this run has never read its secrets. So they are taken from its arguments in the ledger.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Collection
 
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.templating.secrecy.hidden import is_common
 from pyplay.language.templating.secrets import SecretTexts
 from pyplay.remote.module_utils.no_log import MASK, mask_logins, texts_in
 from pyplay.remote.module_utils.secret_names import names_secret
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.state.plan.model.removals import Removal
 
 _WORD = re.compile(r"\w+")
 

@@ -5,30 +5,24 @@ The task of a removed resource may be deleted by then, so its claim stores the n
 makes the notification that is stored until the handler has run.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
-from typing import TYPE_CHECKING
 
-from pyplay.history.pending_work import name_digest, notification_work
+from pyplay.history.pending_work import ByHost, PendingWork, name_digest, notification_work
 from pyplay.language.playbook.addresses import Address
+from pyplay.ledger.model import Claim, Key
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.run.pending_work.tracker import with_removed
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.services import is_unit_file, new_service_state
 from pyplay.state.removal.undo.observed import task_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.history.pending_work import ByHost, PendingWork
-    from pyplay.ledger.model import Claim, Key
-    from pyplay.run.project import Project
-    from pyplay.scheduler.handlers import Handlers
-    from pyplay.scheduler.rollout import Rollout
+lazy from pyplay.run.dependencies import analyses_of
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.handlers import Handlers
+lazy from pyplay.scheduler.rollout import Rollout
 
 
 def with_notified_names(removals: Iterable[Removal]) -> list[Removal]:
@@ -47,8 +41,6 @@ def with_handlers(
 
     @cache
     def handlers_of(address: str) -> Handlers:
-        from pyplay.run.dependencies import analyses_of  # noqa: PLC0415  # imports the whole `graph` package
-
         plays = list(project.loader.plays.values())
         return analyses_of(project, plays).handlers(next(play for play in plays if play.address == address))
 

@@ -9,11 +9,10 @@ A removal drops the claims that have ended. If the resource is kept because anot
 that ties it to that one.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.claims import own_attributes, record_of_claims
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership, Transaction
@@ -28,12 +27,7 @@ from pyplay.state.removal.common.dispositions import (
     left_in_place,
     other_claims,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 UNREACHABLE = "the host is unreachable"
 """The reason of a removal that has failed because of that."""

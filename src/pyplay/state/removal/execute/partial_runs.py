@@ -7,11 +7,10 @@ Those parts read variables that other tasks set. After an apply, the variables a
 tasks that set them, as far as those only read (see `scheduler.graph_run.targets`).
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import nullcontext
 from functools import partial
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.shortening import shorten
@@ -19,33 +18,30 @@ from pyplay.base.source.shapes import is_map
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.playbook.sections import Section
+from pyplay.ledger.model import Claim
+from pyplay.run.project import Project
 from pyplay.run.stack_names import playbook_name
+from pyplay.scheduler.batch import Batch
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
+from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.play_run import PlayRun
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.read_only_tasks import is_reading_command_task
 from pyplay.state.removal.execute.in_batches import RemovalWorkers
 from pyplay.state.removal.execute.undo_by_module import MAX_REASON_LENGTH
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.run.dependencies import targets_of
+lazy from pyplay.run.pending_work.store import PendingStore
+lazy from pyplay.scheduler.graph_run.targets import Preparation
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.removal.common.batches import RemovalBatch
+lazy from pyplay.state.removal.execute.remover import Remover
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.model import Claim
-    from pyplay.run.pending_work.store import PendingStore
-    from pyplay.run.project import Project
-    from pyplay.scheduler.batch import Batch
-    from pyplay.scheduler.graph_run.targets import Preparation
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.state.recording.controller.recorded_runs import Recording
-    from pyplay.state.removal.common.batches import RemovalBatch
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.tasks.contract.messages import TaskResult
-
-    Selects = Callable[[Task], bool]
+type Selects = Callable[[Task], bool]
 
 
 class PartialRuns(Observer):
@@ -105,8 +101,6 @@ class PartialRuns(Observer):
 
     def choose_preparation(self, hosts: Sequence[str] = ()) -> Preparation:
         """Choose the `preparation`. The facts of `hosts` resolve includes such as `setup-{{ os }}.yml`."""
-        from pyplay.run.dependencies import targets_of  # noqa: PLC0415  # imports the whole `graph` package
-
         is_safe = partial(is_reading_command_task, settings=self.project.settings)
         self._preparation = targets_of(self.project, hosts).preparation(is_safe, self.with_sections)
         return self._preparation

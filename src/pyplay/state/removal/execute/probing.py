@@ -3,17 +3,15 @@
 The ledger can only propose a removal. The host knows whether the resource has been edited, or is still needed.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache, partial
 from itertools import chain
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.resources.kept import FOUND, FOUND_FIELDS, is_original_lost
 from pyplay.report.old_text import Writer
@@ -24,13 +22,8 @@ from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.services import may_need_server, new_service_state
 from pyplay.state.removal.execute.outcomes import apply_probe, dependents_named
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.removal.execute.remover import Remover
 
 
 def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:

@@ -5,26 +5,19 @@ task or a pattern instead of the resource's exact key, it is in `Removal.matched
 a package ships the resource, or pyplay's login needs it.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.kinds.run import read_runs
+from pyplay.ledger.model import Key
 from pyplay.ledger.readings import FILE_ATTRIBUTES, manifest_of
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.state.plan.model.removals import Disposition
+from pyplay.ledger.store.sql import Ledger
+from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import as_existing, left_in_place
 from pyplay.state.removal.common.existing import with_existing_name
 from pyplay.state.removal.execute.probing import probe
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.removal.execute.remover import Remover
 
 
 def probe_orphans(remover: Remover, removals: Sequence[Removal], *, diff: bool) -> list[Removal]:

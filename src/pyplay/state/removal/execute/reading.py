@@ -1,28 +1,20 @@
 """Read resources on their hosts, to compare them with the state that a removal or a rollback is to reach."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
-from pyplay.ledger.model import LedgerEntry
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.ledger.model import Claim, Key
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.state.removal.execute.remover import Remover
+from pyplay.ledger.model import Claim, Key, LedgerEntry
+from pyplay.ledger.resources.model import Attributes
+lazy from pyplay.state.calls.direct_calls import call_hosts
+lazy from pyplay.state.inspection.machine_state import MachineState
+lazy from pyplay.state.inspection.state_reader import ComparedWith, Request, StateReader
+lazy from pyplay.state.removal.execute.remover import Remover
 
 
 def read_states(remover: Remover, claims: Mapping[Key, Claim]) -> dict[Key, Attributes | None]:
     """Read each resource over the route of its claim. A missing one is None, and an unreadable one is omitted."""
     if not claims:
         return {}
-    from pyplay.state.calls.direct_calls import call_hosts  # noqa: PLC0415  # these load the workers' code
-    from pyplay.state.inspection.machine_state import MachineState  # noqa: PLC0415
-    from pyplay.state.inspection.state_reader import ComparedWith, Request, StateReader  # noqa: PLC0415
-
     requests: defaultdict[str, list[Request]] = defaultdict(list)
     for key, claim in claims.items():
         requests[claim.machine or claim.host].append(Request(LedgerEntry(key=key, claims=(claim,)), claim))

@@ -11,26 +11,28 @@ recreate is tried again once others are restored.
 `RemovalCall` also runs the lifecycle actions before and after each removal.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from itertools import chain, groupby, takewhile
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import JsonObject, is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import may_use
+from pyplay.ledger.model import Key
 from pyplay.ledger.observed_files import record_left_home
 from pyplay.ledger.resources.entries import BadResourceError
 from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
+from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.user_directories import user_directories
 from pyplay.state.calls.examine import place_of
 from pyplay.state.calls.protocol import IDS
@@ -56,18 +58,9 @@ from pyplay.state.removal.execute.undo_module import (
     size_of,
     uses_undo_module,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import Key
-    from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.calls.direct_mode import DirectAccess
-    from pyplay.tasks.actions.base import Remote
-    from pyplay.tasks.remote import TaskRemote
-
+from pyplay.tasks.remote import TaskRemote
+lazy from pyplay.state.calls.direct_mode import DirectAccess
+lazy from pyplay.tasks.actions.base import Remote
 
 _MAX_CALL_BYTES = 4_000_000  # the size at which a call of the undo module is split
 _MAX_CALL_PATHS = 100  # a call runs to its end, so this many may still go after Ctrl-C

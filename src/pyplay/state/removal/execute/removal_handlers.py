@@ -10,45 +10,36 @@
 If a host refuses new logins after the removals, its handlers run in every case, since a restart of sshd may fix that.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from copy import deepcopy
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.history.pending_work import notification_work, task_key
+from pyplay.base.diagnostics.model import Diagnostic
+from pyplay.history.pending_work import ByHost, PendingWork, notification_work, task_key
 from pyplay.language.playbook.addresses import Address
+from pyplay.language.playbook.model import Play, Task
+from pyplay.ledger.model import Claim, Key
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.project import Project
+from pyplay.scheduler.iterator import PlayIterator
 from pyplay.state.lifecycle.modes import regular_mode
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.recording.controller.pending_work import pending_store
-from pyplay.state.removal.common.batches import HostTask
-from pyplay.state.removal.execute.in_batches import in_batches
+from pyplay.state.removal.common.batches import HostTask, RemovalBatch
+from pyplay.state.removal.execute.in_batches import CarryOut, in_batches
 from pyplay.state.removal.execute.notified_handlers import pending_of, read_by_handlers
 from pyplay.state.removal.execute.partial_runs import PartialRuns
 from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.execute.removal_work import RemovalWork
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.removal.execute.remover import Remover
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.history.pending_work import ByHost, PendingWork
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.model import Claim, Key
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.run import LoadedPlaybook
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.recording.controller.recorded_runs import Recording
-    from pyplay.state.removal.common.batches import RemovalBatch
-    from pyplay.state.removal.execute.in_batches import CarryOut
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.tasks.contract.messages import TaskResult
-
-    FindPlaybooks = Callable[[], Sequence[str]]
+type FindPlaybooks = Callable[[], Sequence[str]]
 
 
 class _Notifications(PendingTracker):

@@ -1,26 +1,19 @@
 """Record completed removals in the ledger, and keep track of which ones those are."""
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.observed import OBSERVED
+from pyplay.ledger.model import Key, LedgerEntry, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.selection import Selection
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_scope
 from pyplay.state.removal.execute.outcomes import transaction_of
 from pyplay.state.removal.undo.remaining_changes import not_undone
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
-
-    from pyplay.ledger.model import Key, LedgerEntry, Transaction
-    from pyplay.ledger.store.sql import Ledger
-
+lazy from pyplay.ledger.store.sql import Ledger
 
 _VERBS = {Disposition.REMOVE: "removed", Disposition.RESTORE: "restored", Disposition.FORGET: "no longer managed"}
 _PARTLY = "partly undone"

@@ -1,23 +1,16 @@
 """Tell the user and the history what has gone wrong with removals, and keep the exit code."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.errors import StaleError
 from pyplay.report.shown import one_line
 from pyplay.state.plan.model.removals import Removal, RemovalAnswer, Status
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.history_steps import HistorySteps
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.removal.execute.host_selection import HostSelection
-
+lazy from pyplay.run.console import Console
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.execute.host_selection import HostSelection
 
 FAILED = 2
 """The exit code for a failed removal. It is the same as for a failed task."""

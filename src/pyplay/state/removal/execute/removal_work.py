@@ -5,25 +5,19 @@ file is reverted, that load is pending, so the next apply reports the file's tas
 service that keeps running without its unit file, and has yet to be stopped.
 """
 
-from __future__ import annotations
-
 import posixpath
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
 from pyplay.history.pending_work import PendingKind, PendingWork, load_work, task_key, unit_work
 from pyplay.ledger.claims import by_claimant
 from pyplay.ledger.kinds.run import amend
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.run.pending_work.store import PendingStore
 from pyplay.state.plan.model.removals import Removal, by_scope
 from pyplay.state.plan.render.removals_document import pending_work_document
 from pyplay.state.plan.render.removals_text import pending_work_lines
 from pyplay.state.recording.controller.pending_work import discard_ended_units, loaded_tasks, tasks_to_load
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-
-    from pyplay.run.pending_work.store import PendingStore
-    from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.removal.execute.remover import Remover
 
 
 class RemovalWork:

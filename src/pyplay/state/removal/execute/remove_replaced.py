@@ -4,21 +4,15 @@ This runs in a worker, just before the task that creates the new resources. The 
 so that none is made if the host would refuse one.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.ledger.documents import update
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.removals import Removal, RemovalAnswer, Status
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.outcomes import transaction_of
 from pyplay.state.removal.execute.removal_calls import RemovalCall
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.calls.direct_mode import DirectAccess
+lazy from pyplay.state.calls.direct_mode import DirectAccess
 
 
 async def remove_replaced(

@@ -8,18 +8,19 @@ in `removal_calls`. They are grouped by the machine on which the module runs. Fo
 connects to its server.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from functools import cached_property, partial
 from itertools import chain
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.ledger.kinds.run import RunFields, amend, new_run, with_fields
 from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
-from pyplay.ledger.model import Transaction
+from pyplay.ledger.model import LedgerEntry, Transaction
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import join_names
+from pyplay.run.console import Console
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
 from pyplay.state.removal.common.dispositions import describe, keeps_change
 from pyplay.state.removal.common.order import Edge, RemovalOrder
@@ -29,17 +30,12 @@ from pyplay.state.removal.execute.outcomes import UNREACHABLE, without_claims
 from pyplay.state.removal.execute.removal_recorder import RemovalRecorder
 from pyplay.state.removal.execute.removal_reporter import RemovalReporter
 from pyplay.state.removal.execute.shared_resources import SharedResources
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.calls.direct_calls import OpenPlay
-    from pyplay.state.inspection.baseline_update import BaselineUpdate
-    from pyplay.state.lockout.login_guard import LoginGuard
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.calls.direct_calls import DirectCallFailure, OpenPlay, call_hosts
+lazy from pyplay.state.inspection.baseline_update import BaselineUpdate
+lazy from pyplay.state.inspection.scanning import Scanned
+lazy from pyplay.state.lockout.login_guard import LoginGuard
+lazy from pyplay.state.removal.execute.removal_calls import RemovalCall
 
 
 class Remover:
@@ -89,8 +85,6 @@ class Remover:
     @cached_property
     def baselines(self) -> BaselineUpdate:
         """The scans that were made before the removals."""
-        from pyplay.state.inspection.baseline_update import BaselineUpdate  # noqa: PLC0415  # it loads the workers' code
-
         return BaselineUpdate(self.project.settings, self.ledger)
 
     @property
@@ -117,10 +111,6 @@ class Remover:
         requested = {machine: RemovalOrder(group).sorted(weakest=Edge.ENDPOINT) for machine, group in changing.items()}
         if not requested:
             return
-        from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts  # noqa: PLC0415  # these load the workers' code
-        from pyplay.state.inspection.scanning import Scanned  # noqa: PLC0415
-        from pyplay.state.removal.execute.removal_calls import RemovalCall  # noqa: PLC0415
-
         # A call in check mode cannot break the login, so it needs no guard. After a lockout it does need one, because
         # only the connections that the guard has kept open reach the machines.
         guard = self.guard if self.undoes_lockout or not check else None

@@ -3,26 +3,21 @@
 `aliases` has the rule for two names of one machine, and `replicated` the rule for the nodes of a cluster.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
 
 from pyplay.ledger.machines import aliases
+from pyplay.ledger.model import Claim
+from pyplay.ledger.store.sql import Ledger
+from pyplay.state.plan.model.removals import Removal
+from pyplay.state.plan.model.steps import Plan
 from pyplay.state.removal.common.aliases import keep_shared
 from pyplay.state.removal.common.replicated import Replicas
 from pyplay.state.removal.common.suggested_commands import removal_command
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.state.removal.common.batches import Schedule
-    from pyplay.state.removal.common.undo_rules import UndoRules
-    from pyplay.state.removal.execute.host_selection import HostSelection
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.common.batches import Schedule
+lazy from pyplay.state.removal.common.undo_rules import UndoRules
+lazy from pyplay.state.removal.execute.host_selection import HostSelection
 
 
 class SharedResources:

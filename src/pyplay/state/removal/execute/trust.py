@@ -1,23 +1,18 @@
 """Choose the user as whom a removal runs, so that one user's forged report never decides what another user does."""
 
-from __future__ import annotations
-
 import json
 import re
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Mapping
+from typing import Any, cast
 
+from pyplay.base.source.shapes import JsonObject
+from pyplay.ledger.model import Claim
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Attributes
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.undo_data import applied_and_former, undo_data_of
 from pyplay.state.removal.execute.undo_module import uses_undo_module
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.base.source.shapes import JsonObject
-    from pyplay.ledger.model import Claim
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
 
 
 def safe_route(ledger: Ledger, removal: Removal) -> Mapping[str, Any] | None:

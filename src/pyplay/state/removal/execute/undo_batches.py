@@ -4,41 +4,31 @@ A rolling play usually drains a host (takes it out of service) in its `pre_tasks
 `post_tasks`. With `--run-pre-post-tasks`, an undo runs those two sections around each batch.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
-from pyplay.history.pending_work import notification_work
+from pyplay.history.pending_work import ByHost, PendingWork, notification_work
 from pyplay.history.queries import failed_hosts
 from pyplay.language.inventory.patterns import HostNames
 from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.playbook.sections import Section
-from pyplay.ledger.kinds.run import amend
+from pyplay.ledger.kinds.run import RunRecord, amend
 from pyplay.report.shown import join_names
-from pyplay.scheduler.context import Observer
-from pyplay.state.plan.model.removals import Disposition, by_machine
+from pyplay.scheduler.context import Observer, RunContext
+from pyplay.scheduler.graph_run.targets import TaskNeeds
+from pyplay.scheduler.iterator import PlayIterator
+from pyplay.scheduler.rollout import Rollout
+from pyplay.state.plan.model.removals import Disposition, Removal, by_machine
 from pyplay.state.recording.controller.rollout_recorder import unfinished_of
 from pyplay.state.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.suggested_commands import PRE_POST_OPTION
 from pyplay.state.removal.execute.dry_run import DryRun
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.history.pending_work import ByHost, PendingWork
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.scheduler.context import RunContext
-    from pyplay.scheduler.graph_run.targets import TaskNeeds
-    from pyplay.scheduler.iterator import PlayIterator
-    from pyplay.scheduler.rollout import Rollout
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.removal.execute.removal_handlers import FindPlaybooks, RemovalHandlers
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.tasks.contract.messages import TaskResult
+from pyplay.tasks.contract.messages import TaskResult
+lazy from pyplay.state.removal.execute.removal_handlers import FindPlaybooks, RemovalHandlers
+lazy from pyplay.state.removal.execute.remover import Remover
 
 
 class UndoBatches:

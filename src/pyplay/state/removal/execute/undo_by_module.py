@@ -11,20 +11,20 @@ An undo restores a removed resource in the same way: with its former version or 
 call that made it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Collection, Mapping, Sequence
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.shortening import shorten
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import is_list
+from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView, is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.location import project_directory
 from pyplay.ledger.model import ENVIRONMENT, SENT_FILES, Unreadable
+from pyplay.ledger.resources.declarations import Declaration
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId, text_digest
 from pyplay.state.calls.examine import Finding, Terms, examine
@@ -33,13 +33,7 @@ from pyplay.state.plan.model.removals import Disposition, Obstacle, Removal, Rem
 from pyplay.state.plan.model.steps import Call
 from pyplay.state.removal.common.dispositions import lost_as_a_whole
 from pyplay.state.removal.common.undo_rules import module_of
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Mapping, Sequence
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView
-    from pyplay.ledger.resources.declarations import Declaration
-    from pyplay.tasks.actions.base import Remote
+lazy from pyplay.tasks.actions.base import Remote
 
 MAX_REASON_LENGTH = 500
 _MAX_WARNINGS = 5

@@ -7,31 +7,26 @@ Under the key `neighbours`, an item lists the resources that its removal must no
 lines of its file, and for a package or unit file, the managed services.
 """
 
-from __future__ import annotations
-
 import json
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pyplay
 from pyplay.base.shortening import shorten
 from pyplay.base.source.shapes import JsonObject, is_list, is_map
+from pyplay.ledger.model import LedgerEntry
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.entries import resources_of
+from pyplay.ledger.resources.model import Resource
 from pyplay.remote.module_utils.readability import is_public
 from pyplay.state.calls.protocol import surveys_of
 from pyplay.state.plan.model.removals import IS_PUBLIC, Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
 from pyplay.state.removal.common.undo_data import applied_and_former
 from pyplay.state.removal.common.undo_rules import bare_name
 from pyplay.state.removal.execute.undo_by_module import MAX_REASON_LENGTH, with_loss
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.ledger.model import LedgerEntry
-    from pyplay.ledger.resources.model import Resource
-    from pyplay.tasks.hosts.access import HostAccess
-    from pyplay.transport.shipping.build import BuiltModule
+lazy from pyplay.tasks.hosts.access import HostAccess
+lazy from pyplay.transport.shipping.build import BuiltModule
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/revert.py"
 

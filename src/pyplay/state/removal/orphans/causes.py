@@ -9,29 +9,26 @@ reason, and otherwise the task is. Task names are not rendered, since that would
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 from pyplay.base.source import read_log
+from pyplay.base.source.read_log import Read
 from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
+from pyplay.ledger.model import Claim, LedgerEntry
+from pyplay.ledger.resources.model import ResourceId
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.recording.controller.read_records import ReadRecord
 from pyplay.state.removal.orphans.doubts import CONSTANTS
 from pyplay.state.removal.orphans.evidence import Reason
 from pyplay.state.removal.orphans.experiment import NO_KEY
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.base.source.read_log import Read
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.resources.model import ResourceId
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.recording.controller.read_records import ReadRecord
-    from pyplay.state.removal.orphans.coverage import PlanCoverage
-    from pyplay.state.removal.orphans.scope_claims import ScopeClaims
-    from pyplay.state.removal.orphans.trace import Evaluation
+from pyplay.state.removal.orphans.trace import Evaluation
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
+lazy from pyplay.state.removal.orphans.scope_claims import ScopeClaims
 
 _NOT_NEEDED = "no longer needed by any resource"
 

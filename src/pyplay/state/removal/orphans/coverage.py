@@ -7,15 +7,15 @@ since? `evidence.ruling_on` decides from the answers whether the file may go.
 One `PlanCoverage` serves all claims of a plan. It computes each answer on demand, since most plans drop nothing.
 """
 
-from __future__ import annotations
-
+from collections.abc import Callable
 from functools import cached_property, partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
+from pyplay.base.source.read_log import Read
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
-from pyplay.ledger.model import Key, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import HostPlan, Plan, Step
@@ -23,20 +23,12 @@ from pyplay.state.recording.controller.last_declared import LastDeclared
 from pyplay.state.recording.controller.read_records import ReadRecord, ReadRecords, task_digest
 from pyplay.state.removal.orphans.evidence import Evidence, Reason
 from pyplay.state.removal.orphans.missing_inputs import InputComparison, MissingInputs
-from pyplay.state.removal.orphans.trace import entered_by
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.read_log import Read
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.state.recording.git import Git
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.state.removal.orphans.loaded_tasks import LoadedTasks
-    from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
-    from pyplay.state.removal.orphans.trace import Evaluation, Trace
-    from pyplay.state.removal.orphans.uncertain_tasks import UncertainTasks
+from pyplay.state.removal.orphans.trace import Evaluation, Trace, entered_by
+lazy from pyplay.state.recording.git import Git
+lazy from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.removal.orphans.loaded_tasks import LoadedTasks
+lazy from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
+lazy from pyplay.state.removal.orphans.uncertain_tasks import UncertainTasks
 
 
 class PlanCoverage:
@@ -66,8 +58,6 @@ class PlanCoverage:
     @cached_property
     def loaded(self) -> LoadedTasks:
         """The tasks that the plan has loaded."""
-        from pyplay.state.removal.orphans.loaded_tasks import LoadedTasks  # noqa: PLC0415  # only if there may be orphans
-
         return LoadedTasks(self._remover.project)
 
     @cached_property
@@ -88,8 +78,6 @@ class PlanCoverage:
         That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
         `sources` is the digest of its inventory sources.
         """
-        from pyplay.state.removal.orphans.uncertain_tasks import UncertainTasks  # noqa: PLC0415  # only if there may be orphans
-
         missing_inputs = self._missing(record, sources)
         if missing_inputs not in self._tasks_with_doubts:
             self._tasks_with_doubts[missing_inputs] = self._with_plan(UncertainTasks, missing_inputs)
@@ -99,8 +87,6 @@ class PlanCoverage:
         self, record: ReadRecord | None, sources: str, new_omissions: frozenset[Evaluation]
     ) -> RemainingDoubts:
         """Like `tasks_with_doubts`, with only the doubts that no experiment settles. See `RemainingDoubts`."""
-        from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts  # noqa: PLC0415  # only if there is a doubt
-
         missing_inputs = self._missing(record, sources)
         key = missing_inputs, new_omissions
         if key not in self._remaining_doubts:

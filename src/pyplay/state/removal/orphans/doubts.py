@@ -8,25 +8,19 @@ Such a reason to keep a resource is a *doubt*. It is a phrase for the user, and 
 are logged during evaluation (`base.source.read_log`); no template's text is searched.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import read_log
+from pyplay.base.source.read_log import Read
+from pyplay.language.playbook.model import Play, Task
 from pyplay.language.variables.magic import FALLBACKS
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.profiles import names_set_by
 from pyplay.state.plan.model.forecast import first_cause
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.source.read_log import Read
-    from pyplay.language.playbook.model import Play, Task
-    from pyplay.run.project import Project
-    from pyplay.state.removal.orphans.missing_inputs import MissingInputs
-    from pyplay.state.removal.orphans.trace import Trace
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.orphans.missing_inputs import MissingInputs
+lazy from pyplay.state.removal.orphans.trace import Trace
 
 _FACT_PREFIXES = ("ansible_", "getent_", "facter_", "ohai_")
 _PLATFORM_FACTS = frozenset({

@@ -11,30 +11,25 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Set as AbstractSet
 from functools import cached_property
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.drift import watched_groups
-from pyplay.ledger.model import Key
+from pyplay.ledger.kinds.run import RunRecord
+from pyplay.ledger.model import Claim, Key, LedgerEntry
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import reports_of
-from pyplay.state.plan.model.steps import Expectation, HostPlan, Verdict
+from pyplay.state.plan.model.steps import Expectation, HostPlan, Plan, Step, Verdict
 from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.removal.orphans.trace import Evaluation, Trace
 from pyplay.state.removal.orphans.uncertain_tasks import TaskWithDoubt, doubt_of_step
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-    from collections.abc import Set as AbstractSet
-
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.state.removal.orphans.coverage import PlanCoverage
-    from pyplay.state.removal.orphans.possible_owners import PossibleOwners
-    from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
-    from pyplay.state.removal.orphans.trace import Evaluation, Trace
+lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
+lazy from pyplay.state.removal.orphans.possible_owners import PossibleOwners
+lazy from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
 
 NO_KEY = ("", "[]")  # the `Step.key` of a loop item that is hidden or has no name
 

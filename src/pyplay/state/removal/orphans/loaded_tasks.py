@@ -6,7 +6,7 @@ file is read here, without running it. That is impossible if its name is a templ
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.compile import compile_handlers, role_handlers
@@ -14,9 +14,7 @@ from pyplay.language.playbook.include_walk import IncludeWalk
 from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.state.recording.controller.read_records import project_reads
-
-if TYPE_CHECKING:
-    from pyplay.run.project import Project
+lazy from pyplay.run.project import Project
 
 INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 

@@ -9,27 +9,20 @@ membership that tasks have stopped declaring stays and is reported, unless `--pr
 Each claim on the user lists the groups that its task declared.
 """
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import declared_groups
 from pyplay.ledger.drift import groups_of, watched_groups
-from pyplay.ledger.model import Key, LedgerEntry, Ownership
+from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.state.plan.model.removals import Advice, Disposition, Removal
 from pyplay.state.plan.model.reports import reports_of
 from pyplay.state.removal.common.access import can_log_in, grants_access
+from pyplay.state.removal.common.existing import ExistingResources
 from pyplay.state.removal.orphans.evidence import Reason
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-
-    from pyplay.ledger.model import Claim
-    from pyplay.state.removal.common.existing import ExistingResources
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.state.removal.orphans.scope_claims import ScopeClaims
+lazy from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.removal.orphans.scope_claims import ScopeClaims
 
 
 def membership_key(user: LedgerEntry, group: str) -> Key:

@@ -22,11 +22,12 @@ from __future__ import annotations
 import glob
 import os
 from collections import defaultdict
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from fnmatch import filter as matching
 from functools import cache, cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.suggest import nearest
@@ -35,19 +36,13 @@ from pyplay.base.source.read_log import Read
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.inventory.parsers import is_program
 from pyplay.ledger.model import CONTROLLER
+from pyplay.ledger.store.sql import Ledger
 from pyplay.scheduler.graph.profiles import names_set_by
-from pyplay.state.recording.controller.read_records import portable, project_reads
+from pyplay.state.recording.controller.read_records import ReadRecord, portable, project_reads
 from pyplay.state.recording.controller.sources import missing_sources
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.recording.controller.read_records import ReadRecord
-    from pyplay.state.recording.git import Git
-    from pyplay.state.removal.orphans.trace import Trace
-
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.recording.git import Git
+lazy from pyplay.state.removal.orphans.trace import Trace
 
 _MUST_EXIST = {
     read_log.GROUP: "the group {} does not exist",

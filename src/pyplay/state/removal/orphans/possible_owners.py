@@ -17,23 +17,20 @@ names of runs sort by time, so `<=` tells which of two runs came first.
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Collection, Iterable
 from functools import cached_property
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.state.removal.common.retention import FUTURE_RUN
 from pyplay.state.removal.orphans.evidence import Reason
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.recording.controller.read_records import ReadRecord
-    from pyplay.state.removal.orphans.coverage import PlanCoverage
-    from pyplay.state.removal.orphans.uncertain_tasks import TaskWithDoubt
+lazy from pyplay.state.plan.model.steps import Step
+lazy from pyplay.state.recording.controller.read_records import ReadRecord
+lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
+lazy from pyplay.state.removal.orphans.uncertain_tasks import TaskWithDoubt
 
 _SERVICE_OPTIONS = ("name", "service", "unit")
 _MANAGER_OPTIONS = frozenset({"daemon_reload", "daemon-reload", "daemon_reexec", "daemon-reexec", "scope", "no_block"})

@@ -13,26 +13,19 @@ So a task keeps its doubt if it lacks an input, has failed, was not reached, or 
 host. If both revisions skip the same task or loop item, that casts no doubt on other tasks or items.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Iterable
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.source.read_log import LOOP_ITEM, STATE, VARIABLE
+from pyplay.base.source.read_log import LOOP_ITEM, STATE, VARIABLE, Read
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.model import LoopControl, TaskKind
+from pyplay.language.playbook.model import LoopControl, Task, TaskKind
 from pyplay.scheduler.graph.profiles import names_set_by
 from pyplay.state.plan.model.steps import Verdict
 from pyplay.state.removal.orphans.loaded_tasks import INCLUDES
+from pyplay.state.removal.orphans.trace import Evaluation
 from pyplay.state.removal.orphans.uncertain_tasks import UncertainTasks
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from pyplay.base.source.read_log import Read
-    from pyplay.language.playbook.model import Task
-    from pyplay.state.removal.orphans.trace import Evaluation
 
 _WITHHELD = "the host's state may keep the task from declaring a resource"
 

@@ -7,34 +7,27 @@ become of its own task. `evidence.ruling_on` then decides.
 It also collects what the plan still manages or uses in the scope, since an orphan stays while something needs it.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator
 from fnmatch import fnmatchcase
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyplay.base.source.booleans import read_boolean
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
+from pyplay.state.plan.model.steps import Step
 from pyplay.state.recording.worker.protection import RULE as PREVENT_DESTROY
 from pyplay.state.removal.common.needs import needs_of, users_of
 from pyplay.state.removal.common.retention import PlannedResources, stable_task_of
 from pyplay.state.removal.orphans.evidence import Evidence, Ruling, ruling_on
 from pyplay.state.removal.orphans.possible_owners import PossibleOwners
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator
-
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.removal.orphans.coverage import PlanCoverage
-    from pyplay.state.removal.orphans.experiment import Experiment
-
+lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
+lazy from pyplay.state.removal.orphans.experiment import Experiment
 
 _MAY_BE_SAMPLE = 16  # if `Claim.along` has this many resources, it may be a sample of a longer list
 _EXPANDED_ON_HOST = re.compile(r"^~[^/]*|\$\w+|\$\{\w+\}")  # a leading `~` or `~bob`, `$HOME` or `${HOME}`

@@ -6,20 +6,20 @@ The plan may lack a resource and yet be unable to show that its claim has ended:
 because a variable is missing. Such a resource is kept, and the user gets the doubt and a command line that removes it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import HANDED_OVER_PREFIX
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.model import Ownership
+from pyplay.ledger.model import Claim, LedgerEntry, Ownership
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.selection import Entries
+from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.basis import hosts_by_scope, planned_hosts
 from pyplay.state.plan.model.removals import Advice, Disposition, Orphans, Removal
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Basis, Plan, Verdict
+from pyplay.state.recording.controller.last_declared import ClaimId
 from pyplay.state.recording.git import git_of
 from pyplay.state.removal.common.access import grants_access
 from pyplay.state.removal.common.batches import current_schedule
@@ -33,18 +33,11 @@ from pyplay.state.removal.common.suggested_commands import removal_command, with
 from pyplay.state.removal.orphans.coverage import PlanCoverage
 from pyplay.state.removal.orphans.memberships import with_revocations
 from pyplay.state.removal.orphans.scope_claims import ScopeClaims
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Basis, Plan
-    from pyplay.state.recording.controller.last_declared import ClaimId
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.state.removal.orphans.experiment import Experiment
-    from pyplay.state.removal.orphans.trace import Trace
+from pyplay.state.removal.orphans.trace import Trace
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.removal.orphans.causes import Causes
+lazy from pyplay.state.removal.orphans.experiment import Experiment
 
 
 def search_ledger(
@@ -86,8 +79,6 @@ def search_ledger(
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries, experiment)
         scope_removals, memberships = _removals_in_scope(remover, in_scope, entries, existing)
         if scope_removals:
-            from pyplay.state.removal.orphans.causes import Causes  # noqa: PLC0415  # only if there are orphans
-
             causes = causes or Causes(project, coverage)
             for removal in causes.added_to(scope_removals, in_scope):
                 # If the resource stays because it existed before, advise the name to give to `--prune-existing`.
@@ -129,8 +120,6 @@ def search_ledger(
 
 
 def _new_experiment(coverage: PlanCoverage, trace: Trace, ledger: Ledger) -> Experiment:
-    from pyplay.state.removal.orphans.experiment import Experiment  # noqa: PLC0415  # only if there is a doubt
-
     return Experiment(coverage, trace, ledger)
 
 

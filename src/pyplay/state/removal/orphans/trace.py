@@ -8,26 +8,21 @@ afterwards.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Callable, Collection, Iterable
+from typing import Any, NamedTuple
 
+from pyplay.base.source.read_log import Read
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address
-from pyplay.language.playbook.model import TaskKind
+from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.language.playbook.sections import Section
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Plan, Verdict
 from pyplay.state.recording.worker.attachments import NO_READS, TaskReads, reads_of, steps_of
+lazy from pyplay.run.project import Project
+lazy from pyplay.scheduler.batch import Batch
+lazy from pyplay.tasks.contract.messages import TaskResult
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable
-
-    from pyplay.base.source.read_log import Read
-    from pyplay.language.playbook.model import Task
-    from pyplay.run.project import Project
-    from pyplay.scheduler.batch import Batch
-    from pyplay.state.plan.model.steps import Plan
-    from pyplay.tasks.contract.messages import TaskResult
-
-    PlanRevision = Callable[[str, Collection[str], Callable[[Plan, "Trace"], Any]], Any]
+type PlanRevision = Callable[[str, Collection[str], Callable[[Plan, "Trace"], Any]], Any]
 
 _UNFINISHED = (Verdict.FAILURE, Verdict.UNDECIDED, Verdict.CONTINGENT)
 

@@ -15,8 +15,9 @@ made from its text: for `dest: "/etc/{{ item }}.conf"`, a step whose `dest` ends
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.read_log import STATE, Read
@@ -27,14 +28,9 @@ from pyplay.state.plan.model.steps import HostPlan, Plan, Step, TaskKeywords, Ve
 from pyplay.state.removal.orphans.doubts import Doubts
 from pyplay.state.removal.orphans.evidence import Reason
 from pyplay.state.removal.orphans.loaded_tasks import INCLUDES, IncludedTask, IncludeReader, LoadedTasks
-from pyplay.state.removal.orphans.trace import entered_by
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-
-    from pyplay.run.project import Project
-    from pyplay.state.removal.orphans.missing_inputs import MissingInputs
-    from pyplay.state.removal.orphans.trace import Evaluation, Trace
+from pyplay.state.removal.orphans.trace import Evaluation, Trace, entered_by
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.orphans.missing_inputs import MissingInputs
 
 _UNFINISHED = {
     Verdict.FAILURE: "the task failed, and the failure was ignored or rescued",

@@ -4,20 +4,14 @@ Replacing the directory `/srv/app` also removes `/srv/app/config`, and the lines
 plan must list them, and must know that later tasks will find them gone.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable
 
 from pyplay.ledger.model import ON_DESTROY, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import ResourceId
 from pyplay.ledger.resources.path_index import PathIndex
 from pyplay.state.plan.model.forecast import OPAQUE, Effect
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from pyplay.ledger.resources.model import ResourceId
 
 
 def outermost(resources: Iterable[ResourceId], containers: Iterable[ResourceId]) -> set[ResourceId]:

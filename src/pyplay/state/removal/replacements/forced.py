@@ -4,10 +4,8 @@ Removing a directory removes the files in it, too. So that is allowed only if la
 Otherwise the step is just applied again, with a note that says why.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
@@ -17,15 +15,11 @@ from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.plan.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.state.plan.model.reports import claimant_of, key_of
+from pyplay.state.plan.model.steps import Step
 from pyplay.state.removal.common.dispositions import describe, other_claims, own_disposition
 from pyplay.state.removal.common.order import in_order
 from pyplay.state.removal.replacements.contents import removed_with
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
-
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.removal.replacements.inputs import ReplacementInputs
+lazy from pyplay.state.removal.replacements.inputs import ReplacementInputs
 
 
 def downgrade_to_reapply(replacement: Replacement, why: str) -> Replacement:

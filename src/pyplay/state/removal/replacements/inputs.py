@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping, Sequence
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.removal.common.dispositions import Rules
+lazy from pyplay.ledger.model import Key, LedgerEntry
+lazy from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.state.removal.common.dispositions import Rules
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -3,27 +3,21 @@
 The old one is removed only if a prune could remove it, and if the task is certain to be the one that made it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import by_claimant
+from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.plan.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.state.plan.model.reports import claimant_of
+from pyplay.state.plan.model.steps import Step
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.replacements.contents import outermost, removed_with
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
-
-    from pyplay.ledger.model import Key, LedgerEntry
-    from pyplay.state.plan.model.steps import Step
-    from pyplay.state.removal.replacements.inputs import ReplacementInputs
+lazy from pyplay.state.removal.replacements.inputs import ReplacementInputs
 
 _NAMING_OPTIONS = frozenset({"all", "dest", "path", "name"})  # the items of `ignore_changes` that cover a name
 

@@ -11,24 +11,26 @@ decides that afterwards, with the rules in `forced` and `renamed`. The removals 
 tasks that a task depends on.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
+from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
+from pyplay.language.playbook.model import Task
+from pyplay.ledger.model import Key
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.run.dependencies import analyses_of
 from pyplay.scheduler.graph.lineage import Lineage
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.removals import Disposition, Removal, by_scope
-from pyplay.state.plan.model.replacements import CREATE_FIRST, SPREAD_FROM
+from pyplay.state.plan.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.state.plan.model.reports import claimant_of, key_of
-from pyplay.state.plan.model.steps import Step, Verdict
+from pyplay.state.plan.model.steps import Basis, Plan, Step, Verdict
 from pyplay.state.recording.worker.item_recorder import contacts_host
 from pyplay.state.recording.worker.protection import RULE as PREVENT_DESTROY
 from pyplay.state.recording.worker.protection import Protections, refuse
@@ -38,18 +40,8 @@ from pyplay.state.removal.execute.actions import with_actions
 from pyplay.state.removal.replacements.forced import ForcedReplacements, downgrade_to_reapply
 from pyplay.state.removal.replacements.inputs import ReplacementInputs
 from pyplay.state.removal.replacements.renamed import RenamedResources
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.playbook.model import Task
-    from pyplay.ledger.model import Key
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.replacements import Replacement
-    from pyplay.state.plan.model.steps import Basis, Plan
-    from pyplay.state.removal.execute.remover import Remover
-
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.execute.remover import Remover
 
 _ORDINAL = re.compile(r"#\d+( > |$)")  # as in `site.yml > Web > Copy#2`, the second task of that name
 

@@ -1,19 +1,13 @@
 """Warn before a rollback of the accounts, keys and secrets that it restores. They may have been revoked on purpose."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator
 
 from pyplay.ledger.model import SECRET_TEXT
 from pyplay.report.shown import join_names
 from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.removal.common.dispositions import describe
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.state.recording.controller.net_changes import Goal
 
 _ACCOUNTS = ("user", "group")
 

@@ -8,22 +8,19 @@ changed. If that would change nothing, the host still has the release's value.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
 
+from pyplay.base.source.shapes import JsonObject, ModuleOptions
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import may_use
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
+from pyplay.state.calls.direct_mode import DirectAccess
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.removal.common.retention import stable_task_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.base.source.shapes import JsonObject, ModuleOptions
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.state.calls.direct_mode import DirectAccess
-    from pyplay.state.recording.controller.net_changes import Goal
-    from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.state.removal.execute.remover import Remover
 
 
 class _Trial(NamedTuple):

@@ -1,19 +1,13 @@
 """Restore resources from the record: the runs that a rollback reverts are treated as a single run to undo."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.removal.undo.observed import changed_database, file_removals, task_of
 from pyplay.state.removal.undo.run_undo import RunUndo
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-
-    from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class NewerRuns(RunUndo):

@@ -11,26 +11,22 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 from pyplay.base.source.booleans import read_boolean
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Attributes
 from pyplay.report.shown import join_names
+from pyplay.state.plan.model.removals import Removal
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.common.retention import stable_task_of
 from pyplay.state.removal.execute.reading import read_states
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import ChangeRecord, Claim, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.recording.controller.net_changes import Goal
-    from pyplay.state.removal.execute.remover import Remover
-    from pyplay.state.removal.rollback.revision_plan import RevisionPlan
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.removal.rollback.revision_plan import RevisionPlan
 
 _MAX_LISTED = 20
 

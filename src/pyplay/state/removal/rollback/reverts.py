@@ -8,11 +8,9 @@ The tasks are probed before any revert is made, so the reverts are added to the 
 they are those of the resources which the newer runs have added. If that turns out wrong, the revision is planned again.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -21,13 +19,17 @@ from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.drift import drifted_attributes
 from pyplay.ledger.kinds.run import read_runs
-from pyplay.ledger.model import Key, LedgerEntry, Ownership
+from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import join_names
+from pyplay.run.console import Console
 from pyplay.state.plan.model.removals import Disposition, Removal
+from pyplay.state.plan.model.steps import Plan, Step
 from pyplay.state.recording.controller.hosts import resolve_intents
-from pyplay.state.recording.controller.net_changes import NetChanges
+from pyplay.state.recording.controller.net_changes import Goal, NetChanges
+from pyplay.state.recording.controller.releases import Subject
 from pyplay.state.recording.worker.holding import Holding, Revert, Roles, file_of
 from pyplay.state.recording.worker.protection import RULE, check_removals
 from pyplay.state.removal.common.batches import Schedule, current_schedule
@@ -45,18 +47,9 @@ from pyplay.state.removal.rollback.newer_runs import NewerRuns
 from pyplay.state.removal.rollback.revision_plan import RevisionActions, RevisionPlan
 from pyplay.state.removal.rollback.slots import Slot, slots_of
 from pyplay.state.removal.undo.run_actions import has_reported_change
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-
-    from pyplay.ledger.model import ChangeRecord, Claim
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.console import Console
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.state.recording.controller.net_changes import Goal
-    from pyplay.state.recording.controller.releases import Subject
-    from pyplay.state.removal.rollback.shares import Share
+lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.rollback.lasting_options import lasting_options
+lazy from pyplay.state.removal.rollback.shares import Share
 
 _NO_SLOT = Slot(number=0, position=0)
 _UNKNOWN_EFFECT = "pyplay does not know what the task changed"
@@ -366,8 +359,6 @@ class Reverts:
 
     def verify(self, remover: Remover, run: str) -> list[str]:
         """Compare the hosts with their goals after the rollback `run`, and return the lines on what differs."""
-        from pyplay.state.removal.rollback.lasting_options import lasting_options  # noqa: PLC0415  # it loads workers' code
-
         goals = [goal for goal in self._goals.values() if goal.claim.host in self._planned.hosts]
         # If a removal restores `former` attributes and has a `reason`, that says what remains. It does not count.
         restored = self._gone.union(each.key for each in remover.recorder.done if not each.reason or not each.former)

@@ -8,27 +8,22 @@ resource from the record, that is, from the ledger's undo data.
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any, NamedTuple
+from collections.abc import Collection, Iterable, Sequence
+from typing import Any, NamedTuple
 
 from pyplay.language.playbook.addresses import Address, stable_address
+from pyplay.ledger.codec import RowCodec
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.ledger.resources.model import Change
+from pyplay.ledger.resources.model import Attributes, Change, Resource
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import action_digest, key_of
-from pyplay.state.plan.model.steps import Verdict
+from pyplay.state.plan.model.steps import Plan, Step, Verdict
 from pyplay.state.plan.model.values import is_known
+from pyplay.state.recording.controller.net_changes import Goal
 from pyplay.state.recording.controller.releases import digest_of
 from pyplay.state.recording.worker.holding import HELD, NAMED, file_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Sequence
-
-    from pyplay.ledger.codec import RowCodec
-    from pyplay.ledger.model import Claim, Key, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes, Resource
-    from pyplay.run.project import Project
-    from pyplay.state.plan.model.steps import Plan, Step
-    from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.run.project import Project
 
 _UNKNOWN = object()
 

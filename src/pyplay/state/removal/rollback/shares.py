@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Collection
+from typing import NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyplay.ledger.kinds.run import RunRecord
-    from pyplay.state.recording.controller.releases import Subject
+lazy from pyplay.ledger.kinds.run import RunRecord
+lazy from pyplay.state.recording.controller.releases import Subject
 
 
 class Share(NamedTuple):

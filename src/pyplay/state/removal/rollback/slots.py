@@ -12,25 +12,20 @@ from __future__ import annotations
 
 import sys
 from collections import defaultdict
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
 
 from pyplay.language.playbook.addresses import Address
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
-from pyplay.state.plan.model.removals import Disposition, by_machine
+from pyplay.state.plan.model.removals import Disposition, Removal, by_machine
 from pyplay.state.recording.worker.holding import at_and_above, file_of
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.execute.notified_handlers import read_by_handlers
 from pyplay.state.removal.rolling_prune import IN_USE_UNTIL_RESTART
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim, LedgerEntry
-    from pyplay.state.plan.model.removals import Removal
-    from pyplay.state.recording.controller.net_changes import Goal
-    from pyplay.state.removal.common.batches import Schedule
-    from pyplay.state.removal.rollback.revision_plan import RevisionPlan
+lazy from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.state.removal.common.batches import Schedule
+lazy from pyplay.state.removal.rollback.revision_plan import RevisionPlan
 
 EARLY, LATE = -1, sys.maxsize
 

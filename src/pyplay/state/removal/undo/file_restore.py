@@ -1,28 +1,21 @@
 """`undo --restore-files`: restore only the files that changed while some tasks of a run were running."""
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
-from pyplay.ledger.model import Key
+from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry
+from pyplay.ledger.resources.model import Attributes
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.edit.editing import matches_pattern
+from pyplay.state.removal.common.dispositions import Rules
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION, changed_database, file_removals
 from pyplay.state.removal.undo.resource_undo import changes_among
 from pyplay.state.removal.undo.run_undo import RunUndo
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import ChangeRecord, Claim, LedgerEntry
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.state.removal.common.dispositions import Rules
 
 BLOCKED = "No file was restored, because of the failures above. To restore the files on other hosts, use --limit."
 _ROLE_SEPARATOR = " : "

@@ -5,19 +5,13 @@ end, although no resource need change. An undo that only dropped the new claims 
 So a run records each claim that it alters or ends (see `ledger.claims.record_of_claims`), and an undo restores those.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.state import timed_name
-from pyplay.ledger.model import Ownership
+from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import other_claims
-
-if TYPE_CHECKING:
-    from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry
 
 
 class FormerClaims:

@@ -4,23 +4,16 @@ pyplay does not know what else such a task did. So an undo only lists its files,
 module's description says that the file is its whole effect. See `ledger.observed_files`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
-from pyplay.ledger.model import PLAIN_TEXT, Observation, Ownership
+from pyplay.ledger.model import PLAIN_TEXT, ChangeRecord, Claim, Key, Observation, Ownership
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.recording.controller.undone_runs import restored_task
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator, Sequence
-
-    from pyplay.ledger.model import ChangeRecord, Claim, Key
 
 RESTORE_FILES_OPTION = "--restore-files"
 _MAX_LISTED = 20

@@ -4,10 +4,8 @@ A change remains if its removal keeps it. It remains in part if the removal rest
 which says what is lost.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import Key
@@ -17,9 +15,6 @@ from pyplay.state.removal.common.dispositions import keeps_change
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.undo.run_actions import has_reported_change
 from pyplay.state.removal.undo.undo_blockers import is_by_product
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
 
 
 def not_undone(removals: Sequence[Removal]) -> list[Removal]:

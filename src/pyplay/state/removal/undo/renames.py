@@ -4,18 +4,12 @@ For example, the task A writes rules, and the command B loads them under `when: 
 run again, so the next apply reports A as changed. That apply may use the earlier project, where A has another address.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping, Sequence
 
 from pyplay.base.dataclass import replace
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim
-    from pyplay.state.plan.model.removals import Removal
+lazy from pyplay.ledger.model import Claim
+lazy from pyplay.state.plan.model.removals import Removal
 
 
 def earlier_addresses(

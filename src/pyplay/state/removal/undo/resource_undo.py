@@ -4,10 +4,8 @@ If a run has created a file and then edited it, the removal deletes the file. If
 the removal restores the content from before the first edit. `run_undo` decides whether the removal may be made.
 """
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import ChangeRecord, LedgerEntry, Ownership
@@ -17,11 +15,7 @@ from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import Rules, own_disposition
 from pyplay.state.removal.common.undo_data import undo_data_of
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def changes_among(records: Iterable[ChangeRecord]) -> list[ChangeRecord]:

@@ -3,23 +3,16 @@
 An undo lists them, and keeps the changes that they may need.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Mapping, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry
+from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.needs import needs_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.ledger.model import Claim
-    from pyplay.state.removal.undo.undo_blockers import RunFacts
+lazy from pyplay.state.removal.undo.undo_blockers import RunFacts
 
 
 class RunActions:

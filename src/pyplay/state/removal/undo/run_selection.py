@@ -1,10 +1,8 @@
 """Find the run that `pyplay undo` is to revert, and refuse one that it cannot."""
 
-from __future__ import annotations
-
 import os
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import closing
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.history.queries import later_changes
@@ -14,19 +12,13 @@ from pyplay.ledger.location import is_other_project, root_of
 from pyplay.ledger.model import ACTION
 from pyplay.ledger.moves import apply_moves
 from pyplay.ledger.projects import other_projects
+from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
-from pyplay.run.request import RunRequest
+from pyplay.run.project import Project
+from pyplay.run.request import Caller, RunRequest
 from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
 from pyplay.state.removal.undo.resource_undo import changes_among
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
-
-    from pyplay.ledger.store.sql import Ledger
-    from pyplay.run.project import Project
-    from pyplay.run.request import Caller
-
 
 _LIST_HINT = "specify a run ID; `pyplay runs applied` lists them"
 

@@ -11,15 +11,13 @@ entry becomes afterwards.
 The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import dropwhile
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Observation, Ownership
+from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry, Observation, Ownership
 from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import Rules, keep_needed, keeps_its_dependencies, own_disposition
@@ -38,12 +36,7 @@ from pyplay.state.removal.undo.trees import (
     without_states_from_clones,
 )
 from pyplay.state.removal.undo.undo_blockers import AFTER_PROBE, BEFORE_PROBE, HOST_ANSWERS, RunFacts, kept_by
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-
-    from pyplay.ledger.model import Claim
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 class RunUndo:

@@ -8,26 +8,19 @@ it unpacks a new release over `app.conf`, and a `lineinfile` then sets the port 
 not.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from collections.abc import Iterable, Iterator, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
-from pyplay.ledger.model import ACTION, Ownership
+from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, text_digest
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import keeps_change
 from pyplay.state.removal.common.paths import is_within
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-
-    from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 def without_states_from_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) -> list[ChangeRecord]:

@@ -17,26 +17,21 @@ from __future__ import annotations
 
 import posixpath
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import field
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.source.shapes import ModuleOptions
 from pyplay.ledger.model import Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import kind_of
+from pyplay.ledger.resources.model import Attributes
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import describe, lost_as_a_whole
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.paths import is_within
 from pyplay.state.removal.common.undo_data import undo_data_of
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.base.source.shapes import ModuleOptions
-    from pyplay.ledger.resources.model import Attributes
-    from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.ledger.store.sql import Ledger
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

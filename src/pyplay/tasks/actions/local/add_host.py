@@ -1,20 +1,14 @@
 """add_host: put a host and its groups into the run's inventory."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.source.shapes import is_scope_name
+from pyplay.base.source.shapes import Result, is_scope_name
 from pyplay.language.variables.hostvars import names_only_a_group
 from pyplay.language.variables.trust import resolve_tracking_data
-from pyplay.tasks.actions.base import REQUEST_KEY, ActionRefused
+from pyplay.tasks.actions.base import REQUEST_KEY, ActionCall, ActionRefused
 from pyplay.tasks.actions.local.computed_names import refuse_host_names, value_to_store
 from pyplay.tasks.actions.options import Options, strings
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {
     "once_per_batch": True,

@@ -1,18 +1,14 @@
 """assert: fail unless every condition holds."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.language.templating.filters.plain import is_lazy_sequence, is_listlike
 from pyplay.language.templating.lazy import RAW_LIST, LazyList
 from pyplay.language.templating.scope import Stage
-from pyplay.tasks.actions.base import ActionFailed, ActionRefused
+from pyplay.tasks.actions.base import ActionCall, ActionFailed, ActionRefused
 from pyplay.tasks.actions.options import Options
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
+lazy from pyplay.language.templating.operands import describe_operands
 
 TRAITS = {
     "computes": True,
@@ -68,8 +64,6 @@ def _compared(call: ActionCall, condition: Any) -> dict[str, Any]:
     """Return the internal result key that describes the operands of a false `condition`, if they will be shown."""
     if not call.explains_failures or not isinstance(condition, str):
         return {}
-    from pyplay.language.templating.operands import describe_operands  # noqa: PLC0415  # only on a terminal
-
     return {
         "_ansible_compared": describe_operands(call.templar.at(Stage.ACTION), condition, show_values=call.verbosity > 0)
     }

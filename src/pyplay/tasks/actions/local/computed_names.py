@@ -1,18 +1,13 @@
 """Check the names of variables and groups that `set_fact`, `add_host` and `group_by` do not spell out."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.reads import with_computed_name
 from pyplay.base.source.text import Trusted
 from pyplay.language.inventory.model import INVALID_IN_GROUP_NAMES
 from pyplay.language.variables.hostvars import HostVars
 from pyplay.language.variables.trust import resolve_tracking_data
-from pyplay.tasks.actions.base import ActionFailed
-
-if TYPE_CHECKING:
-    from pyplay.tasks.actions.base import ActionCall
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 
 _MAPPINGS = ("_raw_params", "_variable_params")  # the arguments that may be a template for a whole mapping
 

@@ -1,14 +1,8 @@
 """pyplay.builtin.data: store a value as a resource, so that lifecycle rules can refer to it."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.actions.options import Options
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {"collection": "pyplay.builtin", "sets_variables": False, "makes": ()}
 OPTIONS = {

@@ -1,10 +1,10 @@
 """debug: show a message or the value of an expression. Nothing runs on the host."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Callable
+from typing import Any, cast
 
 from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
+from pyplay.base.source.shapes import Result
 from pyplay.base.source.text import Trusted, may_be_evaluated
 from pyplay.language.templating.errors import undefined_error
 from pyplay.language.templating.old_forms import OLD_VALUE_HINT
@@ -12,16 +12,10 @@ from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import Stage
 from pyplay.language.templating.undefined import UndefinedUse
 from pyplay.language.templating.values import finish
-from pyplay.tasks.actions.base import ActionRefused
+from pyplay.tasks.actions.base import ActionCall, ActionRefused
 from pyplay.tasks.actions.options import Options
 from pyplay.transport.shipping.sanitizer import NOTICE_KEYS, normalize_notices
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.source.shapes import Result
-    from pyplay.language.templating.templar import Templar
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.language.templating.templar import Templar
 
 TRAITS = {
     "bare": True,

@@ -1,15 +1,8 @@
 """fail: fail the task with a message."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {"terse_errors": True, "harmless": True, "layer": None, "may_stop": True}
 OPTIONS = {

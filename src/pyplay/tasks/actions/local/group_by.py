@@ -1,16 +1,9 @@
 """group_by: put the host into a group named by a value."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-from pyplay.tasks.actions.base import GROUP_KEY, REQUEST_KEY, ActionFailed
+from pyplay.base.source.shapes import Result
+from pyplay.tasks.actions.base import GROUP_KEY, REQUEST_KEY, ActionCall, ActionFailed
 from pyplay.tasks.actions.local.computed_names import refuse_host_names
 from pyplay.tasks.actions.options import Options, strings
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {"terse_errors": True, "ordered": True, "sets_variables": True, "regroups": True, "loads_variables": True}
 OPTIONS = {

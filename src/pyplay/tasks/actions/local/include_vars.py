@@ -7,30 +7,26 @@ import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.deprecated import deprecated
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.diagnostics.model import Origin
+from pyplay.base.diagnostics.model import Diagnostic, Origin
 from pyplay.base.diagnostics.suggest import nearest
 from pyplay.base.source import inputs
 from pyplay.base.source.combining import add_vars
 from pyplay.base.source.reserved import reserved_variables
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.base.source.text import SourceMap, may_be_evaluated, origin_of
 from pyplay.base.source.yaml import check_characters, load_text, read_text
 from pyplay.language.templating.filters.plain import type_name
 from pyplay.language.templating.scope import MISSING
-from pyplay.tasks.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
+from pyplay.tasks.actions.base import NO_LOG_KEY, ActionCall, ActionFailed, ActionRefused
 from pyplay.tasks.actions.files import search
 from pyplay.tasks.actions.options import Options, boolean, integer, strings, text
 from pyplay.tasks.actions.spec import names_in, options_in
-
-if TYPE_CHECKING:
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {
     "text": "free",

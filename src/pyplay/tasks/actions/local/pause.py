@@ -1,19 +1,15 @@
 """pause: wait for a given time, or for the user's input."""
 
-from __future__ import annotations
-
 import asyncio
 import datetime as dt
 import time
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.text import may_be_evaluated
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
+lazy from pyplay.base.source.diagnostic_text import escape
+lazy from pyplay.base.source.shapes import Result
 
 TRAITS = {"once_per_batch": True, "result_keys": ("user_input",), "fence": True}
 OPTIONS = {
@@ -67,8 +63,6 @@ async def _prompt(call: ActionCall, result: Result, seconds: float | None, *, ec
     prompt = call.args.get("prompt") or ("Press enter to continue, Ctrl+C to interrupt" if seconds is None else "")
     if prompt:
         if not may_be_evaluated(prompt):  # only user-written text may contain terminal control codes
-            from pyplay.base.source.diagnostic_text import escape  # noqa: PLC0415  # few runs need it
-
             prompt = escape(str(prompt).replace("\r\n", "\n"))
         hidden_note = "" if echo else " (output is hidden)"
         lines += [f"[{call.task.name or 'pause'}]", f"{prompt}{hidden_note}:"]

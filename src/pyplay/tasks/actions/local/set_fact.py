@@ -1,18 +1,13 @@
 """set_fact: set variables of a host for the rest of the run."""
 
-from __future__ import annotations
+from typing import Any
 
-from typing import TYPE_CHECKING, Any
-
+from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.language.templating.syntax import is_template
-from pyplay.tasks.actions.base import ActionRefused
+from pyplay.tasks.actions.base import ActionCall, ActionRefused
 from pyplay.tasks.actions.local.computed_names import value_to_store
 from pyplay.tasks.actions.options import Options
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {
     "computes": True,

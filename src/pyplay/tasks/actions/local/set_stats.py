@@ -1,20 +1,15 @@
 """set_stats: set values for the recap at the end of the run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.booleans import read_boolean
+from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.base.source.text import SourceMap, Trusted
 from pyplay.language.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.language.templating.syntax import is_template
-from pyplay.tasks.actions.base import REQUEST_KEY, ActionFailed
+from pyplay.tasks.actions.base import REQUEST_KEY, ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import ModuleOptions, Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {"terse_errors": True, "ordered": True, "fence": True}
 OPTIONS = {

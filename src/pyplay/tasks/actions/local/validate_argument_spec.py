@@ -1,22 +1,16 @@
 """validate_argument_spec: check variables against a specification, as roles with `argument_specs` do."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from pyplay.base.source.shapes import is_list, is_map
+from pyplay.base.source.shapes import Result, is_list, is_map
 from pyplay.language.templating.omit import OMIT
 from pyplay.language.templating.scope import MISSING
 from pyplay.remote.module_utils.no_log import texts_in
 from pyplay.remote.module_utils.options import validate  # pyright: ignore[reportUnknownVariableType]  # host-side code has no full types
-from pyplay.tasks.actions.base import ActionFailed
+from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options
 from pyplay.tasks.actions.spec import is_unset, null_warning
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
-    from pyplay.tasks.actions.base import ActionCall
 
 TRAITS = {"fence": True}
 OPTIONS = {

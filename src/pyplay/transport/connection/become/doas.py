@@ -1,17 +1,10 @@
 """doas: its command line, prompts and refusals. Source: doas(1) of OpenBSD and OpenDoas."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
-from pyplay.transport.connection.base import missing_password, wrong_password
+from pyplay.transport.connection.base import BecomeOptions, missing_password, wrong_password
 from pyplay.transport.connection.shells import with_arguments, words_of
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.transport.connection.base import BecomeOptions
 
 
 class Doas:

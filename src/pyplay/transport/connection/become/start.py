@@ -13,24 +13,20 @@ import asyncio
 import re
 import secrets
 import shlex
+from collections.abc import Mapping, Sequence
 from dataclasses import field
 from functools import partial
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import BecomeError, RunnerError
 from pyplay.language.collections.homes import home_hint
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.transport.connection.base import missing_password, wrong_password
+from pyplay.transport.connection.base import BecomeOptions, Connection, Process, missing_password, wrong_password
 from pyplay.transport.connection.become.doas import Doas
 from pyplay.transport.connection.become.su import Su
 from pyplay.transport.connection.become.sudo import Sudo
 from pyplay.transport.connection.stream import MAX_STARTUP_OUTPUT
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.transport.connection.base import BecomeOptions, Connection, Process
 
 END_PREFIX = "END-"  # `around` may print this, the marker and `:STATUS:` when the program has ended
 TAIL_BYTES = 4096

@@ -1,19 +1,12 @@
 """su: its command line, prompts and refusals. Source: su(1) of util-linux and of shadow, BusyBox, FreeBSD."""
 
-from __future__ import annotations
-
 import re
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
-from pyplay.transport.connection.base import wrong_password
+from pyplay.transport.connection.base import BecomeOptions, wrong_password
 from pyplay.transport.connection.become.sudo import for_login_shell, starts_shell
 from pyplay.transport.connection.shells import with_arguments, words_of
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.transport.connection.base import BecomeOptions
 
 # su's translations of "Password". An ASCII or full-width colon follows in the prompt.
 PROMPT_WORDS = (

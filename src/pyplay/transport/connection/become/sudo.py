@@ -1,19 +1,12 @@
 """sudo: its command line, prompts and refusals. Source: sudo(8), sudoers(5), and what sudo-rs prints."""
 
-from __future__ import annotations
-
 import re
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
-from pyplay.transport.connection.base import missing_password, wrong_password
+from pyplay.transport.connection.base import BecomeOptions, missing_password, wrong_password
 from pyplay.transport.connection.shells import with_arguments, words_of
 from pyplay.transport.connection.stream import line_around
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.transport.connection.base import BecomeOptions
 
 DEFAULT_FLAGS = "-H -S -n"
 CHDIR_SCRIPT = 'cd "$1" && shift && exec "$@"'

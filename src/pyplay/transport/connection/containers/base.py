@@ -7,14 +7,12 @@ appended. Each family of engines (`docker`, `podman`, `kubectl` …) has one fil
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.config.setting import Setting, setting
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 PRIVATE_FILE = "{private}"
 """A placeholder in `CommandPrefix.environment`.

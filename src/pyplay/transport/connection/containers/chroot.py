@@ -3,8 +3,6 @@
 systemd-nspawn starts a new container for each program. Source: chroot(1), systemd-nspawn(1), systemd-run(1), jexec(8).
 """
 
-from __future__ import annotations
-
 import shlex
 
 from pyplay.transport.connection.containers.base import ROOT, CommandPrefix, Engine, EngineTarget, option

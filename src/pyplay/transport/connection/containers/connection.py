@@ -5,30 +5,22 @@ program. Any output before the marker comes from the engine, not from the progra
 is unreachable, and the engine's output gives the reason.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re
 import secrets
 import shutil
-from typing import TYPE_CHECKING
+from collections.abc import Sequence
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.base.portable import anonymous_file
-from pyplay.transport.connection.containers.base import PRIVATE_FILE, EngineTarget
+from pyplay.transport.connection.base import ConnectionOptions
+from pyplay.transport.connection.containers.base import PRIVATE_FILE, CommandPrefix, EngineTarget
 from pyplay.transport.connection.containers.registry import ENGINES
-from pyplay.transport.connection.local import LocalConnection
+from pyplay.transport.connection.local import LocalConnection, LocalProcess
 from pyplay.transport.connection.relayed import RelayedProcess
 from pyplay.transport.connection.shells import with_arguments
 from pyplay.transport.connection.stream import MAX_STARTUP_OUTPUT
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.containers.base import CommandPrefix
-    from pyplay.transport.connection.local import LocalProcess
 
 EXTRA_START_SECONDS = 20.0
 """Seconds added to the connect timeout: an engine may have to log in, or to start a container."""

@@ -1,7 +1,5 @@
 """Docker: `docker exec`, also for hosts that use the docker_api plugin. Source: docker-exec(1), docker(1)."""
 
-from __future__ import annotations
-
 import json
 import shlex
 

@@ -1,7 +1,5 @@
 """Pods: `kubectl exec`, `oc exec`. Source: `kubectl exec --help`, `kubectl options`."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

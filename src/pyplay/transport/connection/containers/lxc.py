@@ -3,8 +3,6 @@
 Source: lxc-attach(1), virsh(1), `lxc exec --help`, `incus exec --help`.
 """
 
-from __future__ import annotations
-
 import shlex
 from functools import partial
 

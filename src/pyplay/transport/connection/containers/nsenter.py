@@ -1,7 +1,5 @@
 """The engine for reaching the underlying host when pyplay itself runs in a container. Source: nsenter(1)."""
 
-from __future__ import annotations
-
 from pyplay.transport.connection.containers.base import ROOT, CommandPrefix, Engine, EngineTarget, option
 
 NAMESPACES = ("--ipc", "--mount", "--net", "--pid", "--uts")

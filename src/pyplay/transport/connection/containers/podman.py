@@ -1,18 +1,11 @@
 """Podman and Buildah: `podman exec`, `buildah run`. Source: podman-exec(1), buildah-run(1)."""
 
-from __future__ import annotations
-
 import json
 import shlex
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
+from pyplay.base.config.setting import Setting
 from pyplay.transport.connection.containers.base import CommandPrefix, Engine, EngineTarget, option
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.config.setting import Setting
-
 
 _ESCALATIONS = {"sudo": ("sudo", "-n"), "su": ("su", "root", "-c", 'exec "$0" "$@"')}
 _NO_MOUNTS = "pyplay mounts nothing; files are transferred over the connection"

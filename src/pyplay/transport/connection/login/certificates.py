@@ -3,16 +3,11 @@
 Source: PROTOCOL.certkeys of OpenSSH.
 """
 
-from __future__ import annotations
-
 import base64
 import time
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
 
 _SUFFIX = b"-cert-v01@openssh.com"
 _KEY_FIELDS = {b"ssh-rsa": 2, b"ssh-dss": 4, b"ecdsa-": 2, b"ssh-ed25519": 1, b"sk-ecdsa-": 3, b"sk-ssh-ed25519": 2}

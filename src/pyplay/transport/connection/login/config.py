@@ -14,17 +14,14 @@ import os
 import re
 import socket
 import subprocess
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import field
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.user import user_name
 from pyplay.transport.connection.login.table import KEYWORD_ALIASES, NeedsSsh
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
 
 ACCUMULATING_KEYWORDS = frozenset({"identityfile", "certificatefile", "sendenv"})
 USER_CONFIG = "~/.ssh/config"

@@ -5,12 +5,9 @@ from __future__ import annotations
 import os
 import shlex
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from pyplay.transport.connection.login.target import SshTarget
+lazy from pyplay.transport.connection.login.target import SshTarget
 
 
 @dataclass(frozen=True, slots=True)

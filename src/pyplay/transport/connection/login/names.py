@@ -4,8 +4,6 @@ Both may come from a host. For example, a playbook can create a machine and conn
 returned.
 """
 
-from __future__ import annotations
-
 import re
 
 from pyplay.base.diagnostics.errors import OptionsError

@@ -1,7 +1,5 @@
 """IPQoS: the class of service (DSCP) to mark packets with. Source: ssh_config(5); RFC 2474, 2597, 3246, 5865, 8622."""
 
-from __future__ import annotations
-
 import socket
 
 from pyplay.transport.connection.login.config import SshConfigError

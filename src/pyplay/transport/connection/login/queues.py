@@ -15,21 +15,15 @@ may succeed, that is tried only once for each server, and not for each inventory
 Source: sshd_config(5) of OpenSSH 10.0.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Awaitable, Callable, Hashable
 
 from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.transport.connection.login.shared_state import SharedState
 from pyplay.transport.connection.login.table import NeedsSsh
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Hashable
-
-    from pyplay.transport.connection.login.target import SshTarget
+lazy from pyplay.transport.connection.login.target import SshTarget
 
 RETRY_DELAYS = (0.25, 0.5, 1.0, 2.0, 2.0, 2.0)
 """Seconds between retries, shortened at random so that logins do not retry together."""

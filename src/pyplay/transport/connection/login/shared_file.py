@@ -3,8 +3,6 @@
 The controller opens it before it forks, so the workers of both a plan and its apply inherit it.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 from contextlib import suppress

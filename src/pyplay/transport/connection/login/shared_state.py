@@ -3,8 +3,6 @@
 A slot is a lock on one byte of the shared file, so the system releases it if its worker dies. A note is a line of JSON.
 """
 
-from __future__ import annotations
-
 import asyncio
 import fcntl
 import hashlib
@@ -12,11 +10,8 @@ import json
 import os
 import random
 import time
+from collections.abc import AsyncGenerator, Hashable
 from contextlib import asynccontextmanager, suppress
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator, Hashable
 
 _POLL_SECONDS = 0.05
 _NOTE_SECONDS = 600.0  # a controller may run for weeks, and servers change

@@ -19,7 +19,7 @@ import os
 import re
 import socket
 import sys
-from typing import TYPE_CHECKING
+from collections.abc import Callable
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.user import user_name
@@ -38,11 +38,7 @@ from pyplay.transport.connection.login.config import (
 )
 from pyplay.transport.connection.login.qos import read_class
 from pyplay.transport.connection.login.table import NeedsSsh
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.base import ConnectionOptions
 
 DEFAULT_KNOWN_HOSTS = "~/.ssh/known_hosts ~/.ssh/known_hosts2"
 GLOBAL_KNOWN_HOSTS = "/etc/ssh/ssh_known_hosts /etc/ssh/ssh_known_hosts2"

@@ -1,7 +1,5 @@
 """Login messages and prompts, shared by both SSH clients."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 AskPassphrase = Callable[[str, int], Awaitable[str | None]]

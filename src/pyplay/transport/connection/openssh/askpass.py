@@ -15,20 +15,15 @@ import re
 import shlex
 import sys
 from collections import Counter
+from collections.abc import Awaitable, Callable
 from dataclasses import field
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from pyplay.base.dataclass import dataclass
 from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
-from pyplay.transport.connection.login.texts import PASSPHRASE_ATTEMPTS
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-    from pathlib import Path
-
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.login.target import SshTarget
-    from pyplay.transport.connection.login.texts import AskPassphrase
+from pyplay.transport.connection.login.texts import PASSPHRASE_ATTEMPTS, AskPassphrase
+lazy from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.login.target import SshTarget
 
 SOCKET_VARIABLE = "PYPLAY_ASKPASS"
 """The environment variable that holds the socket's path for the askpass program."""

@@ -6,7 +6,7 @@ Known failures get the same messages as with the built-in client. Other failures
 from __future__ import annotations
 
 import re
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Sequence
 
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer, UntrustedHost
@@ -14,11 +14,7 @@ from pyplay.transport.connection.login.certificates import read_blobs, validity_
 from pyplay.transport.connection.login.host_key_texts import changed_key_message, unknown_key_message
 from pyplay.transport.connection.login.queues import closed_on_route
 from pyplay.transport.connection.login.texts import DEFAULT_IDENTITIES, DENIED, FEWER_KEYS_HINT, TOO_MANY_FAILURES
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    from pyplay.transport.connection.openssh.askpass import PromptAnswerer
+lazy from pyplay.transport.connection.openssh.askpass import PromptAnswerer
 
 MAX_LINE_LENGTH = 1000
 """Longer lines are cut off before they are searched, because a host can write lines of any length."""

@@ -3,17 +3,12 @@
 The log is a named pipe. An ordinary pipe would not work, because ssh closes all inherited file descriptors.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re
+from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from pathlib import Path
+lazy from pathlib import Path
 
 MAX_LINES = 64
 DRAIN_SECONDS = 0.5  # limits the wait for the log's end, since a ProxyCommand may keep the pipe open

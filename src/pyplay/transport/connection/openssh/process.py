@@ -1,23 +1,17 @@
 """A program on a host, run by its own process of the system's ssh."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re
 import subprocess
 import tty
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping, Sequence
 
+from pyplay.base.diagnostics.errors import HostUnreachable
 from pyplay.transport.connection.local import LocalProcess, detach_descriptor
 from pyplay.transport.connection.openssh.failures import SSH_ERROR_STATUS, relevant_lines
 from pyplay.transport.connection.relayed import RelayedProcess
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
-
-    from pyplay.base.diagnostics.errors import HostUnreachable
-    from pyplay.transport.connection.openssh.log import SshLog
+lazy from pyplay.transport.connection.openssh.log import SshLog
 
 EXIT_SECONDS = 1.0  # seconds that ssh gets to exit after its output ends
 

@@ -5,26 +5,26 @@ itself handles arguments, files, keys, agents and known hosts. The module `askpa
 module `failures` interprets its errors.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import random
 import shutil
 import tempfile
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from itertools import count
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.base.diagnostics.errors import HostUnreachable, NoAnswer
 from pyplay.base.source.paths import is_socket
-from pyplay.transport.connection.base import SUBSYSTEM
-from pyplay.transport.connection.login.config import SshConfigError
+from pyplay.transport.connection.base import SUBSYSTEM, ConnectionOptions
+from pyplay.transport.connection.local import LocalProcess
+from pyplay.transport.connection.login.config import SshConfig, SshConfigError
+from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
 from pyplay.transport.connection.login.queues import DroppedBeforeBanner, LoginQueues, first_hop
 from pyplay.transport.connection.login.table import SSH_KEYWORDS
-from pyplay.transport.connection.login.target import plan_login
-from pyplay.transport.connection.login.texts import PASSPHRASE_ATTEMPTS
+from pyplay.transport.connection.login.target import LoginPlan, plan_login
+from pyplay.transport.connection.login.texts import PASSPHRASE_ATTEMPTS, AskPassphrase
 from pyplay.transport.connection.openssh.askpass import Askpass, PromptAnswerer, write_program
 from pyplay.transport.connection.openssh.failures import (
     SHOWN_LINES,
@@ -38,17 +38,7 @@ from pyplay.transport.connection.openssh.process import OpensshProcess, spawn
 from pyplay.transport.connection.peer import HostKey
 from pyplay.transport.connection.shells import command_line
 from pyplay.transport.connection.stream import MAX_STARTUP_OUTPUT
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Sequence
-
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.local import LocalProcess
-    from pyplay.transport.connection.login.config import SshConfig
-    from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
-    from pyplay.transport.connection.login.target import LoginPlan
-    from pyplay.transport.connection.login.texts import AskPassphrase
-    from pyplay.transport.connection.login_trace import LoginTrace
+lazy from pyplay.transport.connection.login_trace import LoginTrace
 
 MAX_CONCURRENT_LOGINS = 20  # per worker
 LOGIN_TIMEOUT = 60.0  # seconds, in addition to the connect timeout

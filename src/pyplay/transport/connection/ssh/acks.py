@@ -9,15 +9,12 @@ TCP_QUICKACK (see tcp(7)) turns that delay off. The kernel soon resets the optio
 receive. Once the first program runs, sshd sets TCP_NODELAY, and the option is no longer needed.
 """
 
-from __future__ import annotations
-
 import socket
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy import asyncssh
 
 from pyplay.transport.connection.ssh import internals
-
-if TYPE_CHECKING:
-    import asyncssh
 
 _TCP_QUICKACK: int | None = getattr(socket, "TCP_QUICKACK", None)  # Linux only
 

@@ -6,8 +6,6 @@ does not support are dropped. Source: ssh_config(5), Ciphers.
 asyncssh can parse these lists itself, but it would repeat the work for every host, at 1 ms each.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from pyplay.transport.connection.login.config import matches

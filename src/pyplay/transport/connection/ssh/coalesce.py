@@ -5,8 +5,6 @@ message costs two system calls and, with TCP_NODELAY, two TCP segments. Combinin
 tasks send messages in the same iteration, those messages also share one call.
 """
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -1,29 +1,23 @@
 """The asyncssh connection to one host, after the login. Each program runs in a session of its own."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import hashlib
 import socket
 import struct
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Awaitable, Callable, Sequence
+from typing import Any, cast
 
 import asyncssh
 from asyncssh import constants
 
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.transport.connection.base import SUBSYSTEM
+from pyplay.transport.connection.base import SUBSYSTEM, ConnectionOptions
 from pyplay.transport.connection.peer import HostKey
 from pyplay.transport.connection.shells import command_line
 from pyplay.transport.connection.ssh.acks import acknowledge_as_usual
 from pyplay.transport.connection.ssh.failures import text_of
 from pyplay.transport.connection.ssh.process import RAW_TERMINAL_MODES, SshProcess
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Sequence
-
-    from pyplay.transport.connection.base import ConnectionOptions
 
 SESSION_TIMEOUT = 30.0
 """Seconds that a server gets to open a session. That is generous, as it only has to start a process."""

@@ -1,29 +1,20 @@
 """What a login takes from the user's machine: the SSH configuration, the known hosts and the keys."""
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING, Protocol
+from collections.abc import Awaitable, Callable
+from typing import Protocol
+
+import asyncssh
 
 from pyplay.base.diagnostics.errors import HostUnreachable
-from pyplay.transport.connection.login.config import SshConfigError, SshConfigs
+from pyplay.transport.connection.login.config import SshConfig, SshConfigError, SshConfigs
 from pyplay.transport.connection.login.host_key_texts import HostKeyQuestion
 from pyplay.transport.connection.login.table import NeedsSsh
-from pyplay.transport.connection.login.target import plan_login
-from pyplay.transport.connection.ssh.host_keys import KnownHosts
-from pyplay.transport.connection.ssh.keys import KeyStore
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
-    import asyncssh
-
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.login.config import SshConfig
-    from pyplay.transport.connection.login.target import SshTarget
-    from pyplay.transport.connection.login.texts import AskPassphrase
-    from pyplay.transport.connection.ssh.host_keys import KnownKeys
-    from pyplay.transport.connection.ssh.keys import OfferedKeys
+from pyplay.transport.connection.login.target import SshTarget, plan_login
+from pyplay.transport.connection.login.texts import AskPassphrase
+from pyplay.transport.connection.ssh.host_keys import KnownHosts, KnownKeys
+from pyplay.transport.connection.ssh.keys import KeyStore, OfferedKeys
+lazy from pyplay.transport.connection.base import ConnectionOptions
 
 
 class Credentials(Protocol):

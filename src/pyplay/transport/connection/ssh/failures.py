@@ -1,12 +1,9 @@
 """Explain why a host cannot be reached over SSH, and suggest a fix."""
 
-from __future__ import annotations
-
 import ipaddress
 import os
 import re
 import socket
-from typing import TYPE_CHECKING
 
 import asyncssh
 
@@ -14,12 +11,10 @@ from pyplay.transport.connection.login.certificates import validity_notes
 from pyplay.transport.connection.login.queues import ClosedByJumpHost, DroppedBeforeBanner
 from pyplay.transport.connection.login.texts import DENIED, FEWER_KEYS_HINT, TOO_MANY_FAILURES
 from pyplay.transport.connection.ssh.time_limits import SlowLogin
-
-if TYPE_CHECKING:
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.login.target import SshTarget
-    from pyplay.transport.connection.ssh.host_keys import KnownKeys
-    from pyplay.transport.connection.ssh.keys import OfferedKeys
+lazy from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.login.target import SshTarget
+lazy from pyplay.transport.connection.ssh.host_keys import KnownKeys
+lazy from pyplay.transport.connection.ssh.keys import OfferedKeys
 
 
 def describe_key(key: asyncssh.SSHKey) -> str:

@@ -11,19 +11,17 @@ import hashlib
 import hmac
 import os
 import secrets
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import asyncssh
 
 from pyplay.base.dataclass import dataclass
 from pyplay.transport.connection.login.config import matches
 from pyplay.transport.connection.login.host_key_texts import lacks_final_newline
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,6 @@ Any release of asyncssh may drop these names. Other modules take them from here,
 A name belongs here only if it prevents a fault, or saves at least 3 % of a run.
 """
 
-from __future__ import annotations
-
 import importlib
 
 from pyplay.transport.connection.login.table import NeedsSsh

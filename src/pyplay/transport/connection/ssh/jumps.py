@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Awaitable, Callable, Generator
 from contextlib import contextmanager
 from dataclasses import field
-from typing import TYPE_CHECKING
+
+lazy import asyncssh
 
 from pyplay.base.dataclass import dataclass
-
-if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Generator
-
-    import asyncssh
-
-    from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.base import ConnectionOptions
 
 MAX_HOSTS_PER_JUMP = 200  # sshd needs a file descriptor for each host, and is usually limited to 1024
 

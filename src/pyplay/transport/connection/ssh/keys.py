@@ -7,25 +7,21 @@ import copy
 import importlib.util
 import re
 import shutil
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import asyncssh
 
 from pyplay.base.dataclass import dataclass
 from pyplay.transport.connection.login.table import NeedsSsh
-from pyplay.transport.connection.login.texts import DEFAULT_IDENTITIES, PASSPHRASE_ATTEMPTS
+from pyplay.transport.connection.login.texts import DEFAULT_IDENTITIES, PASSPHRASE_ATTEMPTS, AskPassphrase
 from pyplay.transport.connection.ssh import internals
 from pyplay.transport.connection.ssh.host_keys import is_small
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.transport.connection.base import ConnectionOptions
-    from pyplay.transport.connection.login.target import SshTarget
-    from pyplay.transport.connection.login.texts import AskPassphrase
+lazy from pyplay.transport.connection.base import ConnectionOptions
+lazy from pyplay.transport.connection.login.target import SshTarget
 
 _PRIVATE_MARK = b"PRIVATE KEY"
 _CERTIFICATE = rb"(?m)^\s*\S+-cert(?:-v01@openssh\.com)?\s"  # the post-quantum types have no version

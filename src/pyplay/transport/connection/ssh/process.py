@@ -1,21 +1,16 @@
 """A program started over SSH: adapts the callbacks of an asyncssh channel to the `Process` protocol."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
+from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import asyncssh
 from asyncssh import constants
 
 from pyplay.transport.connection.stream import ByteQueue, FlowControl
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.base.diagnostics.errors import HostUnreachable
+lazy from pyplay.base.diagnostics.errors import HostUnreachable
 
 RAW_TERMINAL_MODES = {
     constants.PTY_ECHO: 0,

@@ -1,7 +1,5 @@
 """ProxyCommand: a program whose standard streams connect to the host."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re
@@ -9,14 +7,12 @@ import shutil
 import socket
 import subprocess
 import tempfile
+from collections.abc import Generator
 from contextlib import ExitStack, contextmanager, suppress
-from typing import IO, TYPE_CHECKING
+from typing import IO
 
 from pyplay.transport.connection.login.queues import closed_on_route
 from pyplay.transport.connection.login.texts import DENIED
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
 
 EXIT_SECONDS = 1.0
 _MAX_ERROR_BYTES = 1 << 10

@@ -1,17 +1,13 @@
 """Open the TCP connection for SSH, trying each address of the host name in turn."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import socket
 import sys
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.transport.connection.login.qos import set_class
-
-if TYPE_CHECKING:
-    from pyplay.transport.connection.login.target import SshTarget
+lazy from pyplay.transport.connection.login.target import SshTarget
 
 _PROGRAM = """\
 import json, socket, sys

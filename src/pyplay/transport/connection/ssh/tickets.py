@@ -1,7 +1,5 @@
 """Check whether a Kerberos (GSSAPI) login is possible: whether the library is installed and the user has tickets."""
 
-from __future__ import annotations
-
 import glob
 import importlib.util
 import os

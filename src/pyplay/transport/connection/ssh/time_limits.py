@@ -6,14 +6,9 @@ mistaken for a dead host.
 Source: ssh_config(5), ConnectTimeout; sshd_config(5), LoginGraceTime.
 """
 
-from __future__ import annotations
-
 import asyncio
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine
-    from typing import Any
+from collections.abc import Callable, Coroutine
+from typing import Any
 
 LOGIN_TIMEOUT = 60.0
 """The total time allowed for a login, in seconds."""

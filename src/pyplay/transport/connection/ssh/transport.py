@@ -4,15 +4,14 @@ Each worker has one `SshTransport`, which `connection.open` creates. If a host n
 login raises NeedsSsh, and the caller falls back to the system's ssh.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import random
 import shlex
+from collections.abc import Callable
 from contextlib import nullcontext
 from functools import partial
-from typing import IO, TYPE_CHECKING, Any
+from typing import IO, Any
 
 import asyncssh
 
@@ -24,7 +23,7 @@ from pyplay.transport.connection.login.config import SshConfigError
 from pyplay.transport.connection.login.host_key_texts import changed_key_message, unknown_key_message
 from pyplay.transport.connection.login.queues import DroppedBeforeBanner, LoginQueues, first_hop
 from pyplay.transport.connection.login.table import NeedsSsh
-from pyplay.transport.connection.login.target import SshTarget, collect_arguments
+from pyplay.transport.connection.login.target import Jump, SshTarget, collect_arguments
 from pyplay.transport.connection.login.texts import TOO_MANY_FAILURES
 from pyplay.transport.connection.ssh import internals
 from pyplay.transport.connection.ssh.acks import acknowledge_at_once
@@ -33,21 +32,14 @@ from pyplay.transport.connection.ssh.coalesce import CoalescingTransport
 from pyplay.transport.connection.ssh.connection import SshConnection
 from pyplay.transport.connection.ssh.credentials import Credentials, LocalCredentials
 from pyplay.transport.connection.ssh.failures import describe_key, explain_login, known_key_location, timeout_message
-from pyplay.transport.connection.ssh.host_keys import is_small
-from pyplay.transport.connection.ssh.jumps import MAX_HOSTS_PER_JUMP, JumpPool
+from pyplay.transport.connection.ssh.host_keys import KnownKeys, is_small
+from pyplay.transport.connection.ssh.jumps import MAX_HOSTS_PER_JUMP, JumpPool, JumpSlot
+from pyplay.transport.connection.ssh.keys import OfferedKeys
 from pyplay.transport.connection.ssh.proxy_command import ProxyCommands, closed_error, error_file, missing_program
 from pyplay.transport.connection.ssh.tcp import connect_socket
 from pyplay.transport.connection.ssh.tickets import has_gssapi, may_have_tickets
 from pyplay.transport.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin, await_login
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from pyplay.transport.connection.login.target import Jump
-    from pyplay.transport.connection.login_trace import LoginTrace
-    from pyplay.transport.connection.ssh.host_keys import KnownKeys
-    from pyplay.transport.connection.ssh.jumps import JumpSlot
-    from pyplay.transport.connection.ssh.keys import OfferedKeys
+lazy from pyplay.transport.connection.login_trace import LoginTrace
 
 LOGIN_EXPIRED_MESSAGE = "Login timeout expired"
 """asyncssh's message when its `login_timeout` expires."""
