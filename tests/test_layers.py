@@ -91,7 +91,7 @@ def test_imports_point_down() -> None:
 
 @pytest.mark.long
 def test_there_are_no_import_cycles() -> None:
-    """Imports inside functions and under TYPE_CHECKING count, too."""
+    """Lazy imports count, too."""
     graph = {module_name(p): {t for t in imports_of(p) if t != module_name(p)} for p in FILES}
     try:
         tuple(graphlib.TopologicalSorter(graph).static_order())

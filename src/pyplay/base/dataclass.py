@@ -8,7 +8,7 @@ decorator puts off as much of that work as it can:
 - For a class with slots, the standard library's metadata is computed only if a function such as `dataclasses.fields`
   asks for it. A class with slots therefore cannot have class variables.
 
-With the standard decorator, a short playbook takes about a fifth longer on one host. The standard one is used on a
+With the standard decorator, a short playbook takes about 30 % more CPU time on one host. The standard one is used on a
 Python that this one has not been tested with, and if `PYPLAY_PLAIN_START` is set.
 """
 

@@ -57,7 +57,6 @@ class Key:
 
     def decrypt(self, encrypted: bytes, label: str = "") -> bytes:
         """Return the data that `encrypt` was given. Raises DecryptionError."""
-        # imported late, because signing works without it
         try:
             return self._cipher().decrypt(encrypted[:_NONCE_BYTES], encrypted[_NONCE_BYTES:], label.encode())
         except (InvalidTag, ValueError) as error:

@@ -15,6 +15,7 @@ from pyplay.cli import options as o
 from pyplay.cli.names import Program
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 lazy from pyplay.base.config.settings import load_settings
+lazy from pyplay.commands.doc.editor_files import write_editor_files
 lazy from pyplay.language.collections.ansible_package import package_directories
 
 _LINTER_ENVIRONMENT = {"ANSIBLE_DEVEL_WARNING": "false", "ANSIBLE_VERBOSE_TO_STDERR": "True"}
@@ -74,8 +75,6 @@ def _editor_directory() -> str:
     directory = Path(state_directory(os.environ), f"editor-{VERSION}")
     with suppress(OSError):  # the version is wanted in a read-only home, too
         if not directory.is_dir():
-            from pyplay.commands.doc.editor_files import write_editor_files  # noqa: PLC0415  # once for each release
-
             directory.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             write_editor_files(directory)
     return str(directory)

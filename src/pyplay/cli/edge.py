@@ -45,6 +45,7 @@ from pyplay.cli.streams import should_colour, silence
 from pyplay.cli.usage import Context, HintedUsageError
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 lazy from pyplay.base.diagnostics.bugs import describe_crash, is_out_of_resources
+lazy from pyplay.base.source import diagnostic_text
 lazy from pyplay.base.source.decoding import decode
 lazy from pyplay.base.source.inputs import read_bytes
 lazy from pyplay.base.source.vault import VAULT_ERROR_CODES
@@ -128,8 +129,6 @@ def run_guarded(run: Callable[[], int], program: Program | None = None) -> int:
         _print_error(interrupt_message(name))
         return INTERRUPTED
     except AuthorError as error:
-        from pyplay.base.source import diagnostic_text  # noqa: PLC0415  # only needed for errors
-
         write = (
             diagnostic_text.render_core_form
             if program is not None and program.is_ansible

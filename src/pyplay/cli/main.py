@@ -13,6 +13,9 @@ from pyplay.base.portable import allow_enough_open_files, name_the_user, usable_
 from pyplay.cli.names import interrupt_message, will_run
 from pyplay.cli.streams import open_missing
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
+lazy from pyplay.cli.edge import run_command
+lazy from pyplay.commands.preload import applying_zygote, planning_zygote, recording_zygote
+lazy from pyplay.executor import preload
 lazy from pyplay.executor.zygote import Zygote
 
 _GC_THRESHOLD = 100_000
@@ -29,8 +32,6 @@ def main(argv: Sequence[str] | None = None) -> None:
     zygote = None
     try:
         zygote = _start_zygote(arguments[1]) if will_run(arguments) else None
-        from pyplay.cli.edge import run_command  # noqa: PLC0415  # must be imported after the fork
-
         code = run_command(arguments, zygote)
     except KeyboardInterrupt:  # raised outside the handlers in `cli.edge`
         print(interrupt_message(arguments[0]), file=sys.stderr)  # noqa: T201  # no reporter is available here
@@ -50,12 +51,8 @@ def _start_zygote(command: str) -> Zygote | None:
     if usable_cpus() < 2:
         return None
     try:
-        from pyplay.executor import preload  # noqa: PLC0415  # most commands run nothing
-
         if command not in ("plan", "apply") and not preload.may_record_regular_runs():
             return preload.early_zygote()
-        from pyplay.commands.preload import applying_zygote, planning_zygote, recording_zygote  # noqa: PLC0415
-
         return {"plan": planning_zygote, "apply": applying_zygote}.get(command, recording_zygote)()
     except Exception:  # noqa: BLE001  # the error recurs when the run starts, and is reported then
         return None

@@ -1,8 +1,10 @@
 """Load the playbooks of a run, a plan or an apply."""
 
 from pyplay.base.diagnostics.errors import PlaybookError
+lazy from pyplay.run.checks.static import with_check_errors
 lazy from pyplay.run.project import Project
 lazy from pyplay.scheduler.run import LoadedPlaybook
+lazy from pyplay.state.plan.file.archive import is_plan_file, plan_file_error
 
 
 def load(project: Project, *, run: bool = True) -> list[LoadedPlaybook]:
@@ -13,9 +15,6 @@ def load(project: Project, *, run: bool = True) -> list[LoadedPlaybook]:
     try:
         playbooks = project.load_plays()
     except PlaybookError as error:
-        from pyplay.run.checks.static import with_check_errors  # noqa: PLC0415
-        from pyplay.state.plan.file.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only for errors
-
         for path in filter(is_plan_file, project.request.playbooks):
             hint = "use `pyplay show` or `pyplay apply`"
             raise plan_file_error(path, "is a saved plan, not a playbook", hint) from error

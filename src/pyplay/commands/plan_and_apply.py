@@ -32,15 +32,17 @@ from pyplay.state.plan.model.steps import HostStatus, Plan
 from pyplay.state.plan.render.approval import check_can_ask, is_approved
 from pyplay.state.plan.render.plan_text import PlanText, has_planned_hosts, summary
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
-lazy from pyplay.commands.destroy import plan_destroy
+lazy from pyplay.commands.destroy import apply_destroy, plan_destroy
 lazy from pyplay.commands.drift import check_drift_again
 lazy from pyplay.commands.lockouts import guarding_logins
+lazy from pyplay.commands.rollback_subject import note_rejected_apply
 lazy from pyplay.commands.stored_revisions import add_to_playset, supplied, warn_if_rolled_back
 lazy from pyplay.ledger.locks import Locks
 lazy from pyplay.state.apply.controller.run_apply import apply_plan
 lazy from pyplay.state.apply.controller.stale_plan import EarlyLocks
 lazy from pyplay.state.apply.controller.summary import warn_of_new_hosts
 lazy from pyplay.state.apply.worker.task_checks import ApplyOptions
+lazy from pyplay.state.plan.file import archive, plan_file
 lazy from pyplay.state.plan.file.plan_file import read_proposal
 lazy from pyplay.state.plan.model.records import Proposal
 lazy from pyplay.state.plan.model.schema import PlanDocument
@@ -131,8 +133,6 @@ def _plan(request: PlanRequest, caller: Caller, watch: Watch) -> Planned:
             brief = request.brief and not project.options.verbosity
             document = create_plan.describe(project, made, shows_private=project.shows_private_text, brief=brief)
             return Planned(document, console, _check_with_ledger(project, made), made.is_complete)
-    from pyplay.state.plan.file import archive, plan_file  # noqa: PLC0415
-
     archive.check_destination(request.out)  # before the hosts are probed, which takes time
     key = ensure_key(os.environ)
     proposal, project, console = propose(request.run, caller, watch=watch, destroy=request.destroy, is_saved=True)
@@ -189,8 +189,6 @@ def apply(request: ApplyRequest, caller: Caller) -> int:
     try:
         return _apply(request, caller)
     except (AuthorError, KeyboardInterrupt) as error:
-        from pyplay.commands.rollback_subject import note_rejected_apply  # noqa: PLC0415
-
         # A job with the wrong key cannot roll back either.
         if not (isinstance(error, AuthorError) and error.diagnostics[0].code == "ledger-key"):
             note_rejected_apply(request.run or RunRequest.of(request.overrides or {}))
@@ -339,8 +337,6 @@ def carry_out(
         watch(project, console)
         console.shows_hidden_values = False
         if proposal.plan.destroys and proposal.plan.ledger is not None:
-            from pyplay.commands.destroy import apply_destroy  # noqa: PLC0415
-
             return apply_destroy(
                 project, console, proposal.plan, proposal.plan.ledger, auto_approve=request.auto_approve
             )

@@ -1,7 +1,5 @@
 """Connect plans and applies with the revisions in the ledger. A plan that is only shown loads little of this."""
 
-# ruff: noqa: PLC0415
-
 from contextlib import closing
 from functools import partial
 from pathlib import PurePath
@@ -15,7 +13,7 @@ lazy from pyplay.state.apply.controller.progress import NewRevision
 lazy from pyplay.state.plan.model.records import Proposal
 lazy from pyplay.state.plan.model.steps import Basis
 lazy from pyplay.state.plan.snapshot.capture import read_contents
-lazy from pyplay.state.plan.snapshot.revision import Revision
+lazy from pyplay.state.plan.snapshot.revision import PACK, Revision
 
 
 def warn_if_rolled_back(project: Project, basis: Basis) -> None:
@@ -24,8 +22,6 @@ def warn_if_rolled_back(project: Project, basis: Basis) -> None:
         runs = runs_by_stack(ledger).get(basis.stack, [])
         if not ((run := rolled_back(runs)) and basis.checkout):
             return
-        from pyplay.state.plan.snapshot.revision import PACK, Revision
-
         stored = load_revision(ledger, run.revision, only=PACK)  # the packs have the digests of all files
     if stored and Revision.unpacked(stored).moved_to(basis.checkout.root).is_checked_out(project.request.options()):
         message = f"this plan applies the revision of run {run.name}, which run {runs[-1].name} rolled back"

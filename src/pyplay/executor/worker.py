@@ -67,6 +67,7 @@ from pyplay.tasks.lookahead.items import LoopGate, may_run_synchronously
 from pyplay.tasks.remote import TaskPlugins, TaskRemote
 from pyplay.tasks.run_mode import RunMode, reads_ahead
 lazy from pyplay.executor.inherited import WorkerSetup
+lazy from pyplay.plugins.tasks.runtime import PluginRuntime
 lazy from pyplay.tasks.lookahead.logins import log_in_early
 
 type NextSetup = Callable[[int, int], WorkerSetup]
@@ -205,8 +206,6 @@ def _assemble(
     def plugins() -> TaskPlugins:
         with runtime_lock:
             if not runtimes:
-                from pyplay.plugins.tasks.runtime import PluginRuntime  # noqa: PLC0415  # few runs have plugins
-
                 runtimes.append(PluginRuntime(setup))
         return runtimes[0]
 

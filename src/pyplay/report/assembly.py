@@ -44,8 +44,6 @@ _VARIANTS = {
 }
 """The reporters that are `default` with other `OutputOptions`."""
 
-# Reporter modules are imported on demand, because most runs need only one.
-
 
 def display_options_of(settings: Settings, output: Output, *, check: bool) -> OutputOptions:
     """Return the display options from the settings; `check` means that the run is in check mode."""

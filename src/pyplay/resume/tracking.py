@@ -13,6 +13,7 @@ from pyplay.run.history_recording.command import is_root_in_users_home
 lazy from pyplay.resume.journal import ProgressJournal
 lazy from pyplay.resume.model import Checkpoint
 lazy from pyplay.resume.progress_log import ProgressLog
+lazy from pyplay.resume.stops import conclude_stopped
 lazy from pyplay.run.console import Console
 lazy from pyplay.run.pending_work.store import LedgerBackend
 lazy from pyplay.run.project import Project
@@ -56,8 +57,6 @@ def concluding(
             journal.end_playbook()
             checkpoint_files.tidy(succeeded=journal.project)
         else:
-            from pyplay.resume.stops import conclude_stopped  # noqa: PLC0415  # most runs succeed
-
             conclude_stopped(journal, console, has_succeeded=has_succeeded)
         journal.log.close()
         if ledger is not None:

@@ -213,7 +213,7 @@ def run_plays(
 ) -> int:
     """The second half of `run_playbooks`: check the plays, run them in the scheduler, and return the exit code.
 
-    The scheduler is imported only here, so that this import runs in parallel with the zygote's import of the workers'
+    This is the first use of the scheduler, so that its import runs in parallel with the zygote's import of the workers'
     code.
     """
     plays = [play for _, playbook_plays in playbooks for play in playbook_plays]

@@ -92,7 +92,8 @@ class DestinationResolver:
             if text and text not in secrets:
                 secrets.add(text)
         if environment := environment_of(request.templar, request.task):
-            if (interpreter := under_environment(destination.interpreter, environment)) != destination.interpreter:
+            interpreter = under_environment(destination.interpreter, environment)
+            if interpreter != destination.interpreter:
                 destination = replace(destination, interpreter=interpreter)
         return destination, environment
 

@@ -112,9 +112,9 @@ class HandOver:
 
     def is_required(self, sources: OptionSources) -> bool:
         """Whether only ansible-core may execute the task. No program is looked for. Raises AuthorError."""
-        if PROGRAM in sources.defined:
-            if (named := programs.setting_of(sources)) is not None and not _is_off(named):
-                return True
+        named = programs.setting_of(sources) if PROGRAM in sources.defined else None
+        if named is not None and not _is_off(named):
+            return True
         need = self.need(sources)
         return need is not None and not need.is_optional
 

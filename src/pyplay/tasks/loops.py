@@ -30,6 +30,7 @@ from pyplay.language.variables.trust import run_tracking_data
 from pyplay.tasks.arguments import sets_variables_from_mapping
 from pyplay.tasks.contract.loop_progress import digest
 from pyplay.tasks.contract.values import number, resolve_keyword, truth, variable
+lazy from pyplay.language.playbook import parallel
 lazy from pyplay.language.templating.literals import parse_literal
 
 _STRING_AS_LIST_WARNING = (
@@ -142,8 +143,6 @@ def _parallel(task: Task, raw: Any, templar: Templar) -> int:
         value = variable(templar, PARALLEL_VARIABLE)
     if value is None or value is OMIT:
         return 1
-    from pyplay.language.playbook import parallel  # noqa: PLC0415  # rarely needed
-
     count = parallel.checked_count(value, origin_of(raw or value) or task.origin)
     if parallel.why_in_turn(task):  # the parser has refused a task that asks for it itself
         return 1

@@ -61,7 +61,10 @@ lazy from pyplay.tasks.context import RemoteRequest, TaskContext
 lazy from pyplay.tasks.file_watch import FileWatch
 lazy from pyplay.tasks.hosts.access import HostAccess
 lazy from pyplay.tasks.hosts.connection_options import Destination, OptionReader
+lazy from pyplay.tasks.kept_files import keep_files
 lazy from pyplay.tasks.live_output import HOST_SIDE, LiveOutput
+lazy from pyplay.tasks.raw_commands import RawCommand, named_shell
+lazy from pyplay.transport.connection.shells import exports, with_arguments
 lazy from pyplay.transport.shipping.build import BuiltModule
 lazy from pyplay.transport.shipping.client import RunnerClient
 lazy from pyplay.transport.shipping.module_call import ModuleCall
@@ -180,8 +183,6 @@ class TaskRemote:
                 else None
             )
             if keeps_files:
-                from pyplay.tasks.kept_files import keep_files  # noqa: PLC0415
-
                 module_args |= await keep_files(
                     module,
                     module_args,
@@ -524,13 +525,9 @@ class TaskRemote:
             self._count_change()
             self._access.before_call()
             self._request.sent.append(CallStatus(CallState.SENT))
-            from pyplay.tasks.raw_commands import RawCommand, named_shell  # noqa: PLC0415
-
             live, shell = self._live_output(), executable or named_shell(destination)
             environment = self._resolver.environment if with_environment else {}
             if destination.connection.plugin is not None:
-                from pyplay.transport.connection.shells import exports, with_arguments  # noqa: PLC0415
-
                 argv = with_arguments(shell or DEFAULT_SHELL, "-c", exports(environment) + command)
                 done = await cast("CommandConnection", connection).execute(argv, destination.become, stdin)
                 return raw_result(*done, destination, self.quota)

@@ -5,6 +5,8 @@ raise. Anything else is a bug in pyplay, and its traceback is saved to a file fo
 """
 
 import errno
+lazy import tempfile
+lazy import traceback
 
 from pyplay.base.diagnostics.memory import free_memory, is_out_of_memory, largest_input
 
@@ -44,9 +46,6 @@ def describe_out_of_resources(reason: str) -> tuple[str, str]:
 def _save_traceback(error: BaseException, directory: str | None) -> str:
     """Write the traceback to a new file in `directory`, and return the advice that names the file."""
     try:
-        import tempfile  # noqa: PLC0415  # needed only after a crash
-        import traceback  # noqa: PLC0415  # needed only after a crash
-
         with tempfile.NamedTemporaryFile(
             "w", prefix="pyplay-bug-", suffix=".txt", dir=directory, delete=False
         ) as report:

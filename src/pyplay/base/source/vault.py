@@ -17,7 +17,7 @@ from pyplay.base.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.decoding import BOM, to_utf8
 from pyplay.base.source.text import Trusted
-lazy from pyplay.base.source.vault_cipher import open_payload
+lazy from pyplay.base.source import vault_cipher
 
 HEADER = "$ANSIBLE_VAULT"
 HEAD_SIZE = 64
@@ -256,14 +256,12 @@ def decrypt(text: str, password: bytes) -> bytes | None:
     Raises ValueError if `text` is not valid vault text.
     """
     parse_header(text)
-    return open_payload("".join(text.lstrip().split("\n", 1)[-1].split()), password)
+    return vault_cipher.open_payload("".join(text.lstrip().split("\n", 1)[-1].split()), password)
 
 
 def encrypt(data: bytes, secret: VaultSecret, *, salt: bytes | None = None) -> str:
     """Return `data` as vault text that ends with a newline. A label other than `default` is written into the header."""
-    from pyplay.base.source.vault_cipher import encrypt  # noqa: PLC0415  # few runs encrypt anything
-
-    body = encrypt(data, secret.password, salt or os.urandom(32))
+    body = vault_cipher.encrypt(data, secret.password, salt or os.urandom(32))
     labelled = secret.label and secret.label != DEFAULT_LABEL
     head = f"{HEADER};1.2;AES256;{secret.label}" if labelled else f"{HEADER};1.1;AES256"
     return "\n".join([head, *_chunks(body)]) + "\n"

@@ -35,7 +35,7 @@ from pyplay.base.source.vault import (
 from pyplay.base.source.yaml_size import AliasMeter, check_value_count
 lazy from pyplay.base.source.json_events import JsonParser, is_json
 lazy from pyplay.base.source.yaml_characters import checked
-lazy from pyplay.base.source.yaml_errors import unquoted_template
+lazy from pyplay.base.source.yaml_errors import DEPTH_HINT, explain, unquoted_template
 lazy from pyplay.base.source.yaml_fixes import NodeScorer
 
 type OnWarning = Callable[[Diagnostic], object]
@@ -45,7 +45,7 @@ PARSER: Any = getattr(getattr(yaml, "cyaml", None), "CParser", yaml.SafeLoader)
 """The event parser: libyaml, or PyYAML's own parser if libyaml is missing."""
 
 _YAML = "tag:yaml.org,2002:"
-_NOT_CACHED: Any = object()
+_NOT_CACHED: Any = sentinel("_NOT_CACHED")
 _new: Any = tuple.__new__  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]
 _LOCAL_TAGS = ("!unsafe", "!vault", "!vault-encrypted")
 _MAPPING_TAGS, _LIST_TAGS = ("map", "set"), ("seq", "omap", "pairs")
@@ -127,9 +127,8 @@ def load_text(
     """
     check_value_count(text, name)
     text = check_characters(text, Origin(name, line), on_warning)
-    if text.lstrip()[:1] in ("{", "["):
-        if is_json(text):  # as in ansible-core, where a repeated key of JSON is no fault
-            parser, duplicates = JsonParser, "ignore"
+    if text.lstrip()[:1] in ("{", "[") and is_json(text):  # as in ansible-core, a repeated key of JSON is no fault
+        parser, duplicates = JsonParser, "ignore"
     builder = _Builder(
         text, name, line, vault, on_warning, duplicates, secret=secret, trusted=trusted, scorer=scorer, parser=parser
     )
@@ -189,13 +188,9 @@ class _Builder:
         try:
             return self._documents()
         except yaml.YAMLError as error:
-            from pyplay.base.source.yaml_errors import explain  # noqa: PLC0415
-
             diagnostic = explain(error, self.text, self.name, self.first_line, scorer=self.scorer, secret=self.secret)
             raise PlaybookError([diagnostic]) from error
         except RecursionError as error:
-            from pyplay.base.source.yaml_errors import DEPTH_HINT  # noqa: PLC0415
-
             message, hint = "the YAML is nested too deeply", DEPTH_HINT
             raise PlaybookError.of(limits.TOO_DEEP, message, self._current_origin(), help=hint) from error
 

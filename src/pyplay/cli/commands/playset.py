@@ -3,7 +3,6 @@
 `pyplay.playset` implements the subcommands and explains their terms.
 """
 
-# ruff: noqa: PLC0415  # help and completion import this module, and need nothing of playsets
 import json
 from collections.abc import Mapping
 from typing import Any
@@ -20,7 +19,8 @@ lazy from pyplay.base.source.yaml import read_text
 lazy from pyplay.cli.tools import playset_output
 lazy from pyplay.playset import steering
 lazy from pyplay.playset.argo.convert import convert
-lazy from pyplay.playset.definition.schema import json_schema
+lazy from pyplay.playset.definition import parse
+lazy from pyplay.playset.definition.schema import PERIOD, json_schema
 lazy from pyplay.playset.project import PlaysetRequest, Project
 lazy from pyplay.playset.sync import requests, syncer
 
@@ -87,11 +87,9 @@ def plan(**params: Any) -> int:
 @o.shared(FILE, APP, JSON, CHECK, WINDOWS, SOURCES, HOSTS)
 def sync(**params: Any) -> int:
     """Create, update and remove applications, and plan and apply them."""
-    from pyplay.playset.definition import parse, schema
-
     interval = params["interval"] or "3m"
-    if params["interval"] and not (params["watch"] and schema.PERIOD.test(interval)):
-        raise click.UsageError(f"--interval needs --watch and {schema.PERIOD.description}")
+    if params["interval"] and not (params["watch"] and PERIOD.test(interval)):
+        raise click.UsageError(f"--interval needs --watch and {PERIOD.description}")
     if params["dry_run"] and (params["watch"] or params["refresh"]):
         raise click.UsageError("--check cannot be used with --watch or --refresh")
     with open_project(params) as project:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import ast
 import inspect
 import re
+from annotationlib import Format
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, field
 from importlib.resources import files
@@ -97,7 +98,7 @@ def function_entry(name: str, kind: str, function: Callable[..., Any]) -> DocEnt
 
 def _usage(name: str, kind: str, function: Callable[..., Any]) -> str:
     try:
-        all_parameters = list(inspect.signature(function).parameters.values())
+        all_parameters = list(inspect.signature(function, annotation_format=Format.STRING).parameters.values())
     except TypeError, ValueError:  # a function written in C has no signature
         all_parameters = []
     shown = [_parameter(parameter) for parameter in all_parameters[(2 if kind == "lookup" else 1) :]]

@@ -63,6 +63,7 @@ from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.option_sources import PROGRAM
 from pyplay.tasks.projections import projections
 from pyplay.transport.connection.kinds import DEVICE_KINDS
+lazy from pyplay.commands.doctor.cluster import check_cluster
 lazy from pyplay.run.request import Caller, RunRequest
 
 _ROUTE_CODES = ("connection-unknown", "no-ansible-core")  # the examination reports these for all hosts and tasks
@@ -186,8 +187,6 @@ class _Examination(Reachable):
         if project.request.executor not in (None, "", "local"):  # only on request: all else works offline
             with self._noting_errors(is_ours=True):
                 require_libraries()
-                from pyplay.commands.doctor.cluster import check_cluster  # noqa: PLC0415  # needs those libraries
-
                 check_cluster(project, plays, self._findings)
         elif project.settings.executor != "local":
             self._findings.add("not_checked", "the cluster, since --executor was not given")

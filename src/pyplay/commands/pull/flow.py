@@ -24,6 +24,7 @@ from pyplay.language.inventory.patterns import HostNames, split_pattern
 from pyplay.run.history_recording.command import CommandRecording, record_findings
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
+lazy from pyplay.history.queries import last_successes
 
 type Run = Callable[[RunRequest, Caller], int]
 
@@ -257,8 +258,6 @@ class Updates:
     def idle(self, playbooks: Sequence[str]) -> None:
         """Record that there is nothing new, so that the last success of `playbooks` does not go stale."""
         with suppress(OSError, AuthorError, ImportError), chdir(self.checkout):
-            from pyplay.history.queries import last_successes  # noqa: PLC0415  # Python can be built without SQLite
-
             if findings := [each._replace(aspect=IDLE) for each in last_successes(str(self.checkout), playbooks)]:
                 opened = open_quietly(RunRequest(playbooks=playbooks), self.caller)
                 record_findings(*opened, "idle", findings, ("pull", *playbooks))

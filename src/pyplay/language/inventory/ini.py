@@ -46,7 +46,7 @@ _INTEGER = re.compile(r"-?(?:0|[1-9][0-9]*)\Z")
 # letter. Such text can be a Python literal only if it has a quote, parenthesis or comment, or is in `_CONSTANTS`.
 _PLAIN_TEXT = re.compile(r"""[A-Za-z_/][^'"(\#\\\n]*+\Z|[0-9]+(?:\.[0-9]+){2,}\Z""")
 _CONSTANTS = {"True": True, "False": False, "None": None}
-_NOT_LITERAL: Any = object()
+_NOT_LITERAL: Any = sentinel("_NOT_LITERAL")
 
 
 def parse_ini(text: str, path: str, *, earlier: Collection[str] = (), merging: bool = False) -> Fragment:

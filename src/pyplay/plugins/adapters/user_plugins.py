@@ -38,6 +38,7 @@ lazy from pyplay.plugins.api.ansible.plugins.lookup import as_lookup
 lazy from pyplay.plugins.loading.class_plugins import ClassPlugins, PluginFile, describe_exception
 lazy from pyplay.plugins.loading.environment import PluginEnvironment
 lazy from pyplay.plugins.loading.instances import Instance, Instances
+lazy from pyplay.plugins.loading.libraries import serve_libraries
 lazy from pyplay.transport.shipping.search import ModuleSearch
 
 type OnWarning = Callable[[Diagnostic], None]
@@ -333,9 +334,6 @@ class UserPlugins:
         """Return the environment that plugins are loaded into; the first call imports the shims."""
         with self._lock:
             if self._cached_env is None:
-                from pyplay.plugins.loading.environment import PluginEnvironment  # noqa: PLC0415  # only if there are plugins
-                from pyplay.plugins.loading.libraries import serve_libraries  # noqa: PLC0415  # only if there are plugins
-
                 self._cached_env = PluginEnvironment(
                     self._settings,
                     self._on_warning,

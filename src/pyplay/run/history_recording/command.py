@@ -1,4 +1,7 @@
-"""Record a command in the history of runs. The history never makes a command fail."""
+"""Record a command in the history of runs. The history never makes a command fail.
+
+Nothing that is imported lazily here may be used before the zygote is forked, since the workers would then load it too.
+"""
 
 import os
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
@@ -17,6 +20,7 @@ lazy from pyplay.base.source.git import git_revision
 lazy from pyplay.base.user import who_am_i
 lazy from pyplay.history.attempts import INTENDED, WITHDRAWN
 lazy from pyplay.history.findings import ERROR, NOT_REACHED, UNREAD, Finding
+lazy from pyplay.history.journal import journal_path, read_journal
 lazy from pyplay.history.origin import ci_job, command_line, destination_of
 lazy from pyplay.history.recorder import HistoryRecorder, OutputRetention, RunHead
 lazy from pyplay.history.sharing import Sharing
@@ -25,6 +29,7 @@ lazy from pyplay.report.names import LOOKALIKES, has_builtin_reporter
 lazy from pyplay.run import status_notes
 lazy from pyplay.run.console import Console
 lazy from pyplay.run.history_recording.intentions import Intentions
+lazy from pyplay.run.history_recording.unopened import open_for_history
 lazy from pyplay.run.project import Project
 lazy from pyplay.run.stack_names import declared_moves, playbook_name
 lazy from pyplay.run.timeouts import without_hanging
@@ -143,8 +148,6 @@ class CommandRecording:
 
     def _watch_unopened(self, request: RunRequest, kind: str) -> None:
         with suppress(AuthorError, OSError, ImportError):  # the user is to see the run's own error
-            from pyplay.run.history_recording.unopened import open_for_history  # noqa: PLC0415  # only after an error; needs SQLite
-
             self.watch(*open_for_history(request), kind)
 
 
@@ -311,10 +314,6 @@ class _WatchedRun:
         if not (head.destination and self.recorder.attempts.stages) or head.is_plan:
             return
         with suppress(AuthorError, ImportError, OSError):
-            from pyplay.history.journal import journal_path, read_journal  # noqa: PLC0415  # only with a shared history
-            from pyplay.history.sharing import Sharing  # noqa: PLC0415
-            from pyplay.run.timeouts import without_hanging  # noqa: PLC0415
-
             sharing = Sharing(self._state, self._project.settings)
             if tables := read_journal(journal_path(self._state, head.id)):
                 without_hanging(self._project, sharing.url, lambda: sharing.announce(tables), _START_SECONDS)

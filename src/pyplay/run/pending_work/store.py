@@ -18,6 +18,7 @@ from pyplay.history.pending_work import PendingKind, PendingWork, handler_key, h
 from pyplay.language.playbook.model import Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.run.pending_work.files import PendingFiles
+lazy from pyplay.history import database, findings, rows
 lazy from pyplay.history.recorder import HistoryRecorder
 lazy from pyplay.history.rows import Playbook
 lazy from pyplay.run.project import Project
@@ -225,18 +226,16 @@ class _HistoryHandlers:
 
     def __init__(self, project: Project, playbook: Playbook) -> None:
         self._pending: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)
-        with suppress(ImportError, AuthorError):  # Python can be built without SQLite
-            from pyplay.history import database, findings, rows  # noqa: PLC0415
-
-            with database.reading(state_directory(os.environ)) as connection:
-                names = [host for (host,) in connection.execute(_HOSTS_IN_HISTORY, (f"{findings.HANDLER}*",))]
-                hosts = [host for host in names if host in project.inventory.hosts or host == "localhost"]
-                latest = rows.Rows(connection, {host: project.identities.of(host) for host in hosts})
-                for host in hosts:
-                    for aspect, finding in latest.of(host).get(playbook, {}).items():
-                        key = aspect.removeprefix(findings.HANDLER)
-                        if key != aspect and key.isalnum() and finding["number"]:  # other kinds are the ledger's
-                            self._pending[host][key] = PendingWork(PendingKind.HANDLER, key, finding["result"])
+        # Python can be built without SQLite.
+        with suppress(ImportError, AuthorError), database.reading(state_directory(os.environ)) as connection:
+            names = [host for (host,) in connection.execute(_HOSTS_IN_HISTORY, (f"{findings.HANDLER}*",))]
+            hosts = [host for host in names if host in project.inventory.hosts or host == "localhost"]
+            latest = rows.Rows(connection, {host: project.identities.of(host) for host in hosts})
+            for host in hosts:
+                for aspect, finding in latest.of(host).get(playbook, {}).items():
+                    key = aspect.removeprefix(findings.HANDLER)
+                    if key != aspect and key.isalnum() and finding["number"]:  # other kinds are the ledger's
+                        self._pending[host][key] = PendingWork(PendingKind.HANDLER, key, finding["result"])
 
     def of(self, host: str) -> Mapping[str, PendingWork]:
         return self._pending[host]

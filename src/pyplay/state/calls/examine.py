@@ -299,7 +299,6 @@ class Examiner:
         """Return the instructions for the host-side wrapper that reports the resources of a third-party module."""
         declaration = access.declarations.get(module.name)
         if declaration is None and "resource" in self._table:
-            # imported late, because it loads YAML
             declaration = declaration_of(module.name, self._table["resource"])
         self._declaration = declaration
         desired = self._desired = None if declaration is None else declaration.desired_resources(self._args)

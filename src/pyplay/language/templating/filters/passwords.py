@@ -8,6 +8,7 @@ import sys
 import threading
 from functools import lru_cache
 from typing import Any, cast
+lazy import ctypes
 lazy from random import Random
 
 lazy import bcrypt
@@ -174,8 +175,6 @@ def system_hash(data: bytes, scheme: Scheme, salt: str, rounds: int | None) -> s
         return None
     for library in ("libcrypt.so.1", "libcrypt.so.2"):
         try:
-            import ctypes  # noqa: PLC0415  # some builds of Python lack it
-
             crypt = ctypes.CDLL(library).crypt_r
         except ImportError, OSError, AttributeError:
             continue

@@ -12,7 +12,7 @@ from pyplay.language.templating.lookups.options import as_terms, text, warn_unkn
 from pyplay.language.templating.scope import ALIASES
 from pyplay.language.templating.undefined import Undefined
 
-_NOTHING = object()
+_NOTHING = sentinel("_NOTHING")
 
 
 @effects(Reads.VARIABLES)

@@ -39,7 +39,7 @@ _DIRECTORY = getattr(os, "O_PATH", os.O_RDONLY)
 _LIMITS = [getattr(resource, name) for name in dir(resource) if name.startswith("RLIMIT_")]
 _SIGNALS = signal.valid_signals()
 _MAX_GROWTH = 3  # of the memory after the first call. Libraries that expect a fork for each task may leak.
-_ABSENT = object()
+_ABSENT = sentinel("_ABSENT")
 
 
 class Leftovers:

@@ -1,7 +1,7 @@
 """The types of a plan's document, which is the JSON that `pyplay plan --json` prints.
 
-`docs/reference/plan.schema.json` describes each key, and a test keeps the two in agreement. Import this module only
-under `TYPE_CHECKING`.
+`docs/reference/plan.schema.json` describes each key, and a test keeps the two in agreement. Only annotations use
+this module, so import it lazily.
 
 `pyplay show` also reads the documents that earlier releases saved, so a new key must be `NotRequired`.
 """

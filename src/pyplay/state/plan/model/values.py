@@ -19,6 +19,7 @@ from pyplay.tasks.contract.value_types import JSON_SCALARS
 
 # The placeholder of a whole `{% if %}` has a line of its own, although the block may turn out to be empty.
 _PLACEHOLDER = re.compile(rf"{re.escape(AFTER_APPLY)}(?:\r?\n|\r)?|{re.escape(TEMPORARY_PATH)}")
+_ABSENT = sentinel("_ABSENT")
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,5 +99,4 @@ def differences(planned: Any, actual: Any) -> list[str]:
     """Return the keys under which the mapping `actual` does not agree with the mapping `planned`."""
     if planned == actual:
         return []
-    absent = object()
-    return [key for key in {**planned, **actual} if not agrees(planned.get(key, absent), actual.get(key, absent))]
+    return [key for key in {**planned, **actual} if not agrees(planned.get(key, _ABSENT), actual.get(key, _ABSENT))]

@@ -53,7 +53,7 @@ FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
 HIDDEN = "(hidden by no_log)"
 NO_UNDO_SUPPORT = "the module does not support undo"
-_OMITTED = object()
+_OMITTED = sentinel("_OMITTED")
 
 
 def document_of(

@@ -25,7 +25,7 @@ from pyplay.state.recording.controller.releases import digest_of
 from pyplay.state.recording.worker.holding import HELD, NAMED, file_of
 lazy from pyplay.run.project import Project
 
-_UNKNOWN = object()
+_UNKNOWN = sentinel("_UNKNOWN")
 
 
 class Use(NamedTuple):
