@@ -63,7 +63,7 @@ def reconcile(title: str, project: Project) -> None:
 
 def main() -> None:
     write_project()
-    command("first reconcile: the command `sync --dry-run`", "sync --dry-run -i hosts.ini")
+    command("first reconcile: the command `sync --check`", "sync --check -i hosts.ini")
     with Project(PlaysetRequest.of({"file": "playset.yml", "inventory": ("hosts.ini",)}), Caller()) as project:
         reconcile("first reconcile, stored: in a controller", project)
         synced = [

@@ -182,7 +182,7 @@ PLACES = [
     Place("the resources of another project in a shared ledger", OURS, "",
           "test_a_second_project_cannot_use_the_stack"),
     # On the controller
-    Place("the file of plan --out", NAMED, "state/plan/file/archive.py", "test_only_a_plan_is_replaced"),
+    Place("the file of plan --output", NAMED, "state/plan/file/archive.py", "test_only_a_plan_is_replaced"),
     Place("the key file", OURS, "", "test_the_key_is_made_once_and_may_be_given_as_a_variable"),
     Place("entries, by ledger forget, own and mv", NAMED, "state/recording/edit/editing.py"),
     Place("the destination of a fetch, or the file of a password lookup", NAMED,

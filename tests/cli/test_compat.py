@@ -247,7 +247,7 @@ def test_a_saved_plan_applies_the_old_values(pyplay: CommandLine) -> None:
                   when: "{{ said.rc }} < 1"
             """,
     })  # fmt: skip
-    planned = pyplay("plan", "site.yml", "--out", "saved")
+    planned = pyplay("plan", "site.yml", "--output", "saved")
     assert planned.code == 0, planned.out + planned.err
     done = pyplay("apply", "saved")
     assert done.code == 0, done.out + done.err

@@ -3,7 +3,7 @@
 import pytest
 
 
-@pytest.mark.parametrize("form", ["table", "json", "names", "prometheus", "html"])
+@pytest.mark.parametrize("form", ["text", "json", "names", "prometheus", "html"])
 def test_the_output_of_the_command_does_not_hide_it(pyplay, form):
     assert [pyplay("status", "-i", "a,", "--format", form, "-o", "status").code for _ in range(2)] == [0, 0]
 

@@ -67,7 +67,7 @@ def test_a_plan_masks_what_a_secret_store_returns(pyplay) -> None:
     site = f'- {{hosts: localhost, gather_facts: false, tasks: [copy: {{dest: out, content: "{content}"}}]}}'
     pyplay.write({"lookup_plugins/hashi_vault.py": STORE, "lookup_plugins/dns.py": STORE, "site.yml": site})
     for words in (
-        "plan site.yml --out saved",
+        "plan site.yml --output saved",
         "show saved --json",
         "show saved --format markdown",
         "apply saved --diff",

@@ -31,9 +31,11 @@ REMOVED_NAMES = {
 }
 REPLACEMENTS = {"ledger runs": "runs applied", "rollout": "playset", "workspace list": "ledger workspaces"}
 """Each removed command, and the command that must have its options, exit codes and JSON keys."""
+REMOVED_FLAGS = {"--detailed-exitcode", "--dry-run", "--format=table", "--out=", "--yes"}
 
 
 def successor(subject: str) -> str:
+    subject = subject.replace("--detailed-exitcode", "--exit-code")
     return re.sub(rf"^(command|run) ({'|'.join(REPLACEMENTS)})\b", lambda m: f"{m[1]} {REPLACEMENTS[m[2]]}", subject)
 
 
@@ -43,7 +45,7 @@ def promised() -> dict[str, set[str]]:
     promises: dict[str, set[str]] = {}
     for subject, names in RELEASED.items():
         if subject not in removed_classes and not REMOVED_SUBJECTS.fullmatch(subject):
-            remaining = names - REMOVED_NAMES.get(subject, set())
+            remaining = names - REMOVED_NAMES.get(subject, set()) - REMOVED_FLAGS
             promises.setdefault(successor(subject), set()).update(remaining)
     return promises
 

@@ -233,7 +233,7 @@ def test_a_stopped_run_is_resumed(stopped) -> None:
         "reloaded",
     ]
     assert stopped.read("host/trace-two").split() == ["first", "x", "a", "b", "c", "y", "a", "c"]
-    stopped.run("stopped", "resume", "--yes")
+    stopped.run("stopped", "resume", "--auto-approve")
     assert stopped.read("host/trace-one") == finished
     assert stopped.read("host/trace-two") == finished.replace("y\na\nb\nc", "y\na\nc\nb")
 

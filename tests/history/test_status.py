@@ -478,7 +478,7 @@ def test_an_incomplete_row_tells_its_failure_as_past(state, status) -> None:
 
 
 @pytest.mark.usefixtures("has_run")
-@pytest.mark.parametrize("form", ["table", "json", "html", "names", "prometheus"])
+@pytest.mark.parametrize("form", ["text", "json", "html", "names", "prometheus"])
 @pytest.mark.equipped
 def test_a_file_keeps_its_readers_and_a_new_one_follows_the_umask(pyplay, status, form) -> None:
     usual, new, old = (pyplay.root / name for name in ("usual", "new", "old"))

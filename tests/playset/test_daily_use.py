@@ -64,7 +64,7 @@ def test_a_host_is_handed_over_before_its_old_application_is_destroyed(site):
     site.define(REGIONS, template=BY_REGION, drop_without_hosts=True, preserve_on_deletion=False, on_delete=on_delete)
     site.run("playset sync")
     site.write({"hosts.ini": MOVED.replace("h[1:3]", "h[1:3:2]")})
-    plan = site.run("playset sync --dry-run")
+    plan = site.run("playset sync --check")
     assert "region_eu takes over h3 first" in plan
     assert "on_delete" not in plan
     probed = site.run("playset plan")

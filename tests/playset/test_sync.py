@@ -98,7 +98,7 @@ def test_a_second_project_cannot_use_a_playset_of_the_same_name(site):
         project.write({"app/site.yml": playbook(COPY % "text"), "ansible.cfg": ""})
         define(project, numbered(number), preserve_on_deletion=False)
     site.run("playset sync")
-    assert "adopts the playset shop" in other.run("playset adopt --dry-run")
+    assert "adopts the playset shop" in other.run("playset adopt --check")
     for line in ("playset sync", "playset delete --auto-approve", "playset pause"):
         assert f"belongs to the project {site.root}," in other.run(line, 1)
     assert files() == ["text"]
@@ -176,12 +176,12 @@ def test_plan_adopt_and_requirements(site):
     define(site, numbered(1), {"requirements": "app/r.yml"})
     assert "belongs to a stack" in site.run("playset sync", 1)
     site.run("playset adopt")
-    assert "+role" in site.run("playset plan --detailed-exitcode", 2)
+    assert "+role" in site.run("playset plan --exit-code", 2)
     assert files() == ["plain"]
     site.run("playset sync")
     assert "hosts are left alone" in site.run("playset delete")
     assert (site.status(), files()) == ({}, ["role"])
-    assert "1 to create" in site.run("playset sync --dry-run")
+    assert "1 to create" in site.run("playset sync --check")
 
 
 @pytest.mark.long

@@ -170,7 +170,7 @@ def test_the_tags_of_a_callback_hold_for_resume_plan_and_apply(pyplay) -> None:
     done = pyplay("resume")
     assert (done.code, ran(done.out), "warning" in done.err) == (0, "rest", False), done.out + done.err
     (pyplay.root / "web.txt").unlink()
-    done = pyplay("plan", *words, "--out", "site.plan")
+    done = pyplay("plan", *words, "--output", "site.plan")
     assert (done.code, "web.txt" in done.out, "mail.txt" in done.out) == (0, True, False), done.out + done.err
     done = pyplay("apply", "site.plan")
     assert done.code == 0, done.out + done.err

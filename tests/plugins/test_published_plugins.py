@@ -84,7 +84,7 @@ def test_sops_variables_are_decrypted_and_masked(pyplay) -> None:
     export = "-i", "web,", "--playbook-dir", ".", "--list"
     assert '"password": "********"' in pyplay("inventory", *export, SOPS_AGE_KEY_FILE=str(key)).out
     assert "sesame-99" in pyplay.called("ansible-inventory", *export, SOPS_AGE_KEY_FILE=str(key)).out
-    assert pyplay("plan", "site.yml", "--out", "saved", SOPS_AGE_KEY_FILE=str(key)).code == 0
+    assert pyplay("plan", "site.yml", "--output", "saved", SOPS_AGE_KEY_FILE=str(key)).code == 0
     with zipfile.ZipFile(pyplay.root / "saved") as plan:
         assert not any(b"sesame" in plan.read(name) for name in plan.namelist())
     applied = pyplay("apply", "saved")  # without the key: the plan has the answers

@@ -49,7 +49,7 @@ def test_all_items_that_were_sent_ahead_are_named_and_notify(linked):
     linked.lose(loop, handlers=[say(f"on-{number}") for number in range(1, 5)])
     assert "the outcome of 'loop' (the items '2', '3', '4') is unknown" in linked.refusal()
     assert "the outcome of several items of 'loop' is unknown on a" in linked.refusal("--done", "a")
-    linked.resume("--yes")
+    linked.resume("--auto-approve")
     assert linked.log() == {"a": ["2", "3", "4", "on-1", "on-2", "on-3", "on-4"]}
 
 
@@ -82,7 +82,7 @@ def test_a_task_in_doubt_is_named_although_the_host_goes_back_to_its_failure(lin
 def test_a_doubt_outlives_a_resume_that_cannot_connect(linked):
     linked.lose({"name": "migrate", "shell": CUT})
     (linked.root / "state/down-a").touch()
-    assert linked.pyplay("resume", "--yes").code == 4
+    assert linked.pyplay("resume", "--auto-approve").code == 4
     assert "the outcome of 'migrate' is unknown" in linked.refusal()
 
 
@@ -126,5 +126,5 @@ def test_an_interrupt_leaves_only_the_running_item_in_doubt(linked):
         process.communicate()
     assert linked.log() == {"a": ["1", "2", "3"]}
     assert "the command of 'loop' (the item '3') was cancelled" in linked.refusal()
-    linked.resume("--yes")
+    linked.resume("--auto-approve")
     assert linked.log() == {"a": ["3", "4", "5"]}

@@ -37,8 +37,8 @@ def test_a_killed_run_goes_on_and_so_does_a_killed_resume(site, killed, history)
     with log.open("ab") as file:
         file.write(b'[["progress",3,"cut of')
     assert "a: the outcome of 'first' is unknown" in site.refusal()
-    assert (site.pyplay("resume", "--yes").code, site.log()) == (-9, {"a": ["two"]})
-    site.resume("--yes", "--done", "a")
+    assert (site.pyplay("resume", "--auto-approve").code, site.log()) == (-9, {"a": ["two"]})
+    site.resume("--auto-approve", "--done", "a")
     assert site.log() == {"a": ["a-result", "restart"]}
     assert site.files("checkpoints") == site.files("pending-handlers") == []
 
@@ -48,7 +48,7 @@ def test_failed_finished_and_waiting_hosts_each_go_on_in_their_place(site, kille
     guarded = {"block": [say("one"), gate(), say("two")], "always": [say("cleanup")]}
     killed(play(guarded, hosts="a,b"), play(kill("first"), hosts="a"), play(say("three"), hosts="c"))
     site.mend()
-    site.resume("--yes", "--limit", "a,b")
+    site.resume("--auto-approve", "--limit", "a,b")
     assert site.log() == {"b": ["two", "cleanup"]}
     site.resume()
     assert site.log() == {"c": ["three"]}
@@ -66,12 +66,12 @@ def test_edits_and_a_lost_line_are_noticed(site, killed):
     (log,) = site.files("checkpoints")
     lines = [line for line in log.read_text().splitlines(keepends=True) if "progress" in line[:12]]
     log.write_text("".join(lines[:2] + lines[3:]))
-    assert "damaged" in site.refusal("--yes")
+    assert "damaged" in site.refusal("--auto-approve")
 
 
 @pytest.mark.parametrize("strategy", ["free", "graph"])
 def test_a_kill_in_a_rescue_under_other_strategies(site, killed, strategy):
     guarded = {"block": [say("one"), {"command": "false"}], "rescue": [say("two"), kill("first"), say("three")]}
     killed(play(guarded, hosts="a", strategy=strategy))
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert site.log() == {"a": ["three"]}

@@ -73,7 +73,7 @@ def test_the_item_in_which_a_host_stopped_goes_on_among_new_ones_in_nested_inclu
     outer = {"include_tasks": "outer.yml", "loop": [1, 2], "loop_control": {"loop_var": "outer"}}
     site.stop(play(outer), words=("-l", "a"))
     site.pyplay.write({"items": "new x y"})
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert site.log() == {"a": ["end-y", "2new", "end-new"]}
 
 
@@ -93,5 +93,5 @@ def test_an_include_whose_list_cannot_be_evaluated_any_more_needs_a_decision(sit
     site.stop(play({"include_tasks": "inner.yml", "loop": FROM_FILE}), words=("-l", "a"))
     (site.root / "items").unlink()
     assert "the loop of 'include_tasks' cannot be evaluated" in site.refusal()
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert site.log() == {"a": ["x", "y"]}

@@ -139,9 +139,9 @@ def test_a_renamed_pending_handler_runs_under_its_new_name(site):
     assert "a: the pending handler 'restart' no longer exists; 'bounce' would run instead" in listed
     assert "a: the pending handler 'reload' no longer exists; 'refresh' would run instead" in listed
     (site.root / "broken-a").touch()
-    assert "pending handlers: bounce, refresh\n" in site.pyplay("resume", "--yes").err
+    assert "pending handlers: bounce, refresh\n" in site.pyplay("resume", "--auto-approve").err
     site.mend()
-    assert "pending" not in site.resume("--yes").err
+    assert "pending" not in site.resume("--auto-approve").err
     assert (site.log(), site.files("pending-handlers")) == ({"a": ["bounce", "refresh", "end"]}, [])
 
 
@@ -156,7 +156,7 @@ def test_a_change_with_a_misspelt_notify_keeps_its_handlers(site, notified, name
     assert (stopped.code, "error[unknown-handler]" in stopped.err) == (1, True)
     assert "pending handlers: reload, restrat\n" in stopped.err
     site.write(plays(notified, named))
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert (site.log(), site.files("pending-handlers")) == ({"a": ["one", "end", named, "reload"]}, [])
 
 
@@ -178,7 +178,7 @@ def test_the_handler_that_failed_may_be_renamed_and_a_deleted_one_is_named(site)
     site.stop(plays(say("first"), gate(), say("last")), words=("-l", "a"))
     site.write(plays(say("first"), say("fixed")))
     assert "a: the pending handler 'last' no longer exists; nothing would run instead" in site.refusal()
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert (site.log(), site.files("pending-handlers")) == ({"a": ["fixed"]}, [])
 
 
@@ -189,7 +189,7 @@ def test_a_renamed_handler_runs_after_from_and_is_not_forgotten_silently_by_a_ne
 
     site.stop(plays("restart"), words=("-l", "a"))
     site.write(plays("bounce", changed_when=False))
-    site.resume("--yes", "--from", "one")
+    site.resume("--auto-approve", "--from", "one")
     assert site.log() == {"a": ["one", "bounce"]}
     site.stop(plays("restart"), words=("-l", "a"))
     site.write(plays("bounce", changed_when=False))
@@ -246,9 +246,9 @@ def test_a_place_that_is_gone_or_ambiguous_is_refused(site):
     unnamed = {"shell": "test ! -e broken-a"}
     site.stop(play(say("one", notify="restart"), unnamed), broken="a")
     site.write(play(say("one"), gate()))
-    assert "the task to resume at no longer exists" in site.refusal("--yes")
+    assert "the task to resume at no longer exists" in site.refusal("--auto-approve")
     site.write(play(say("one"), {"shell": "true"}, unnamed))
-    assert "cannot tell which one to resume at" in site.refusal("--yes")
+    assert "cannot tell which one to resume at" in site.refusal("--auto-approve")
     assert "did you mean 'one'" in site.refusal("--from", "onne")
     site.resume("--from", "one")
     assert site.log() == {host: ["one", "restart"] for host in "abc"}
@@ -279,7 +279,7 @@ def test_a_rollback_needs_a_decision(site, strategy):
     block = {"block": [say("deploy"), gate()], "rescue": [say("roll-back"), {"fail": {}}], "always": [say("tidy")]}
     site.stop(play(block, say("end"), strategy=strategy))
     assert "a: failed at 'gate'; `rescue` or `always`" in site.refusal()
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert site.log() == {"a": ["tidy", "end"]}
 
 
@@ -305,7 +305,7 @@ def test_a_pending_handler_that_an_included_role_has_hidden_does_not_run(site, s
 def test_a_forced_handler_does_not_run_again(site):
     site.stop(play(say("one", notify="restart"), gate(), say("two"), force_handlers=True))
     assert site.first_log["a"] == ["one", "restart"]
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert site.log() == {"a": ["two"]}
 
 
@@ -347,7 +347,7 @@ def test_an_unreachable_host_goes_on_and_sees_the_facts_of_the_others(site):
         "d: has different connection settings: connection 'ssh' is now 'local', address '127.0.0.1' is now 'd'"
         in site.refusal()
     )
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert site.log() == {"d": ["True"]}
 
 
@@ -367,7 +367,7 @@ def test_an_interrupted_run_goes_on(site):
         assert "a: interrupted at 'wait'; pending handlers: restart" in process.communicate()[1]
     assert site.log() == {"a": ["one"]}
     assert "the command of 'wait' was cancelled" in site.refusal()
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert site.log() == {"a": ["two", "restart"]}
 
 
@@ -541,7 +541,7 @@ def test_batches_keep_their_hosts_if_the_inventory_changes(site):
     inventory.write_text(
         "".join(line for line in reversed(inventory.read_text().splitlines(keepends=True)) if line[0] != "a")
     )
-    site.resume("--yes")
+    site.resume("--auto-approve")
     assert site.log() == {"b": ["b"], "c": ["c"]}
 
 

@@ -123,7 +123,7 @@ def test_a_host_that_uses_up_its_attempts_ends_the_others_under_any_errors_fatal
     tasks = f"- {{retries: 1, delay: 0, block: [{TRY}]}}\n- shell: '{{{{ note }}}} after'"
     done = run(tasks, play="any_errors_fatal: true")
     assert (done.code, logs(pyplay)) == (2, ["try", "try try"])
-    assert pyplay("resume", "--yes").code == 0
+    assert pyplay("resume", "--auto-approve").code == 0
     assert logs(pyplay) == ["try after", "try try try after"]
 
 
@@ -325,7 +325,7 @@ def test_an_apply_waits_for_what_the_plan_has_not_found(pyplay, run, is_ready):
             - shell: "{{{{ note }}}} x"
         - copy: {{content: "{{{{ found.stat.size }}}} {{{{ size }}}}", dest: "{pyplay.root}/size"}}
         """
-    assert run(tasks, "--limit", "b", "--out", "plan", command=["plan"]).code == 0
+    assert run(tasks, "--limit", "b", "--output", "plan", command=["plan"]).code == 0
     if is_ready:
         pyplay.write({"b.log": "y\n"})
     done = pyplay("apply", "plan")

@@ -64,7 +64,7 @@ _RUNS = (  # in order, on the data of the first release
     ("site", "inventory --host web1"),
     ("site", "graph site.yml -e port=81 --format json"),
     ("site", "show change.plan --json"),
-    ("site", "plan site.yml -e port=81 --prune --json --detailed-exitcode"),
+    ("site", "plan site.yml -e port=81 --prune --json --exit-code"),
     ("site", "plan site.yml -e port=81 --json --diff"),
     ("site", "ledger list --json"),
     ("site", "ledger show */motd --json"),

@@ -90,7 +90,7 @@ def test_nginx_converges_after_the_loss_of_a_worker(lab):
         assert first.returncode == 4, printed
         assert "outcome unknown; lost the worker w1@local" in printed
 
-        resumed = lab.pyplay("resume", "--yes")
+        resumed = lab.pyplay("resume", "--auto-approve")
         assert (resumed.code, list(resumed.recap)) == (0, ["h1"]), resumed.out + resumed.err
         again = lab.pyplay(*site)
     assert {host: counts["changed"] for host, counts in again.recap.items()} == {"h1": 0, "h2": 0}

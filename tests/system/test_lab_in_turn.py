@@ -34,7 +34,7 @@ def test_each_change_is_listed_once_and_a_refresh_is_no_work(lab):
     listed = re.findall(r"(?m)  \[(.*)\]$", applied.out)
     assert [*dict.fromkeys(listed)] == ["Refresh", "Install", "Tidy", "Add", "Join", "Disable"], applied.out
     assert (applied.code, "not shown" in applied.out) == (0, False)
-    assert lab.pyplay("plan", *words, "--detailed-exitcode").code == 0
+    assert lab.pyplay("plan", *words, "--exit-code").code == 0
 
 
 def test_groups_may_name_the_primary_group(lab):
@@ -45,7 +45,7 @@ def test_groups_may_name_the_primary_group(lab):
     for names, is_listed in (("audio", False), ("audio,www-data", True), ("audio", False)):
         words = "site.yml", "-i", inventory, "-e", f"names={names}"
         applied = lab.pyplay("apply", *words, "--auto-approve")
-        assert (applied.code, lab.pyplay("plan", *words, "--detailed-exitcode").code) == (0, 0), applied.out
+        assert (applied.code, lab.pyplay("plan", *words, "--exit-code").code) == (0, 0), applied.out
         assert (":ann" in lab.pyplay("adhoc", "all", "-i", inventory, "-a", "getent group www-data").out) is is_listed
 
 

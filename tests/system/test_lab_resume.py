@@ -61,7 +61,7 @@ def test_a_run_that_was_cut_off_in_a_loop_is_resumed(lab, kind):
             ["before", "1", "2"],
             True,
         )
-        resumed = lab.pyplay("resume", "--yes")
+        resumed = lab.pyplay("resume", "--auto-approve")
         assert (resumed.code, [*resumed.recap]) == (0, ["h1"]), resumed.out + resumed.err
         assert trace("h1") == [*before, *items[2:], "after", "restart"]
         assert trace("h2") == ["before", *items, "after", "restart"]

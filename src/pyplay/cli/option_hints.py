@@ -18,10 +18,12 @@ type Options = Mapping[str, click.Option]  # by each of their names
 _EQUIVALENTS = {
     "ask-su-pass": ("--ask-become-pass",),
     "ask-sudo-pass": ("--ask-become-pass",),
+    "detailed-exitcode": ("--exit-code",),
     "dry-run": ("--check",),
     "exclude": ("--skip-tags TAGS",),
     "host": ("--limit PATTERN",),
     "hosts": ("--limit PATTERN",),
+    "out": ("--output FILE",),
     "refresh": ("--no-refresh",),
     "su-user": ("--become-user NAME",),
     "sudo": ("--become",),
@@ -30,8 +32,9 @@ _EQUIVALENTS = {
     "var": ("-e NAME=VALUE",),
     "var-file": ("-e @FILE",),
     "vars": ("-e NAME=VALUE",),
+    "yes": ("--auto-approve",),
 }
-"""pyplay's equivalents of the options of Terraform and old Ansible releases. The first that a command has is shown."""
+"""pyplay's equivalents of the options of other tools and old releases. The first that a command has is shown."""
 
 _DEFAULTS = {"destroy": "false", "input": "true", "lock": "true", "refresh": "true"}
 """The values of Terraform's switches that change nothing."""
@@ -120,6 +123,4 @@ def _other_command_hint(name: str, context: click.Context) -> str | None:
 
 def _usage(name: str, option: click.Option) -> str:
     """Return the option as its help shows it, such as `--output FILE`."""
-    if name in getattr(option, "old", ()):
-        name = next(each for each in option.opts if each.startswith("--"))
     return name if option.is_flag or option.count else f"{name} {option.metavar or 'VALUE'}"

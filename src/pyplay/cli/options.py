@@ -28,26 +28,15 @@ EXCLUSIVE = (
 class Option(click.Option):
     """An option whose help text is used verbatim. click would dedent it, which needs a slow import of `inspect`.
 
-    Its `old` names and `old_choices` still work, but help and completion leave them out. If it `is_newer`, it leaves
-    a prefix to the options that the prefix already selects in Ansible or in a release of pyplay.
+    An option that Ansible lacks `yields_prefix`: an abbreviation that also fits one of Ansible's options selects that.
     """
 
     # `help` shadows a builtin, but click dictates the parameter's name.
     def __init__(self, names: Sequence[str], *, help: str | None = None, **attributes: Any) -> None:  # noqa: A002
         self.section: str = attributes.pop("section", _GENERAL)  # its heading in the help
-        self.old: Sequence[str] = attributes.pop("old", ())
-        self.old_choices: Sequence[str] = attributes.pop("old_choices", ())
-        self.is_newer: bool = attributes.pop("is_newer", False)
+        self.yields_prefix: bool = attributes.pop("yields_prefix", False)
         super().__init__(names, **attributes)
-        self.help, self.opts = help, [*self.opts, *self.old]
-
-    def get_help_record(self, ctx: click.Context) -> tuple[str, str] | None:
-        """Return the names and the text for the help, without the old names."""
-        names, self.opts = self.opts, [name for name in self.opts if name not in self.old]
-        try:
-            return super().get_help_record(ctx)
-        finally:
-            self.opts = names
+        self.help = help
 
 
 class PositiveInt(click.IntRange):
@@ -309,7 +298,7 @@ CONNECTION = (
     _connection_option(
         "--executor",
         metavar="URL",
-        is_newer=True,
+        yields_prefix=True,
         help="Run the tasks on this cluster's workers; `local` for this machine.",
     ),
     _connection_option("-T", "--timeout", type=Seconds(), metavar="SECONDS", help="Connection timeout."),
@@ -426,7 +415,7 @@ def _long_matches(name: str, options: dict[str, click.Option]) -> list[str]:
     if name in options:
         return [name]
     matches = sorted(option for option in options if option.startswith(name))
-    return [match for match in matches if not getattr(options[match], "is_newer", False)] or matches
+    return [match for match in matches if not getattr(options[match], "yields_prefix", False)] or matches
 
 
 def _expand_short(word: str, options: dict[str, click.Option]) -> str:

@@ -1,28 +1,23 @@
-"""One meaning has one flag on all of pyplay's own commands. Old names keep working, and leave the help."""
+"""One meaning has one flag on all of pyplay's own commands."""
 
 from __future__ import annotations
 
 import importlib
 import json
 import re
-from pathlib import Path
 
 import click
-import public_surface
 import pytest
 
-from pyplay.cli.commands.completion import candidates
-from pyplay.cli.commands.help import man_page
 from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
 from pyplay.cli.options import expand_options
 
-MEANINGS = {  # the names in the help, the old names, and what any other flag of that meaning would match
-    "change nothing": ({"-C", "--check"}, {"--dry-run"}, r"check|dry|no-?op|preview|simulate|what-?if"),
-    "do not ask": ({"-y", "--auto-approve"}, {"--yes"}, r"yes|approve|confirm|no-input|interactive"),
-    "output file": ({"-o", "--output"}, {"--out"}, r"^--out(put)?(-?file)?$|save"),
-    "exit code": ({"--exit-code"}, {"--detailed-exitcode"}, r"exit|fail-on"),
+MEANINGS = {  # its names, and what any other flag of that meaning would match
+    "change nothing": ({"-C", "--check"}, r"check|dry|no-?op|preview|simulate|what-?if"),
+    "do not ask": ({"-y", "--auto-approve"}, r"yes|approve|confirm|no-input|interactive"),
+    "output file": ({"-o", "--output"}, r"^--out(put)?(-?file)?$|save"),
+    "exit code": ({"--exit-code"}, r"exit|fail-on"),
 }
-OLD_NAMES = {name for _, old, _ in MEANINGS.values() for name in old}
 RUN_KEYS = {"id", "began", "user", "revision", "job_url"}
 
 
@@ -42,7 +37,7 @@ def options_of(command):
 
 @pytest.mark.parametrize("meaning", MEANINGS)
 def test_a_meaning_has_the_same_names_everywhere(meaning):
-    names, old, pattern = MEANINGS[meaning]
+    names, pattern = MEANINGS[meaning]
     found = {
         (command, frozenset(option.opts))
         for command in OWN
@@ -50,7 +45,7 @@ def test_a_meaning_has_the_same_names_everywhere(meaning):
         if name in names or re.search(pattern, name)
     }
     assert found
-    assert [command for command, flags in found if flags != names | old] == []
+    assert [command for command, flags in found if flags != names] == []
 
 
 def test_a_command_with_formats_has_text_and_json():
@@ -61,27 +56,26 @@ def test_a_command_with_formats_has_text_and_json():
 
 
 def test_ansibles_commands_get_none_of_our_names():
-    ours = {*OLD_NAMES, "--auto-approve", "--exit-code"}
+    ours = {"--auto-approve", "--exit-code"}
     assert [name for name in ALL.keys() - OWN.keys() if ours & options_of(ALL[name]).keys()] == []
 
 
-def test_old_names_are_in_no_help_and_no_completion():
-    pattern = re.compile(rf"({'|'.join(OLD_NAMES)})(?![\w-])|\btable\||\|table\b")
-    assert not pattern.search(man_page().replace("\\-", "-"))
-    for name, command in OWN.items():
-        assert not pattern.search(command.get_help(click.Context(command))), name
-        assert not OLD_NAMES.intersection(candidates([*name.split(), "--"])), name
-    assert "table" not in candidates(["status", "--format", ""])
+@pytest.mark.parametrize(("line", "spelling"), [
+    ("apply site.yml --dry-run", "`--check`"),
+    ("apply site.yml --yes", "`--auto-approve`"),
+    ("resume --yes", "`--auto-approve`"),
+    ("plan site.yml --detailed-exitcode", "`--exit-code`"),
+    ("status --format table", "'text'"),
+    ("apply site.yml --prun", "--prune, --prune-existing"),
+])  # fmt: skip
+def test_a_removed_spelling_is_an_error_that_names_the_present_one(pyplay, line, spelling):
+    done = pyplay(*line.split())
+    assert (done.code, spelling in done.err) == (2, True), done.err
 
 
-def test_a_prefix_selects_the_option_that_it_did_in_the_last_release():
-    released = public_surface.parse((Path(__file__).parents[2] / "compatibility/surface/0.6.0.txt").read_text())
-    for name, command in OWN.items():
-        options, words = options_of(command), released.get(f"command {name}", ())
-        flags = {word.partition("=")[0] for word in words if word.startswith("--")} & options.keys()
-        for flag, prefix in ((each, each[:end]) for each in flags for end in range(3, len(each))):
-            if [other for other in (*flags, "--help") if other.startswith(prefix)] == [flag]:
-                assert options[next(expand_options([prefix], command.params))] is options[flag], (name, prefix)
+@pytest.mark.parametrize("name", ["playbook", "adhoc", "console", "pull"])
+def test_a_prefix_selects_the_option_that_it_does_in_ansible(name):
+    assert next(expand_options(["--ex"], ALL[name].params)) == "--extra-vars"
 
 
 def test_without_arguments_there_is_the_help(pyplay):
@@ -103,7 +97,7 @@ def test_documents_have_a_version_and_a_run_has_the_same_keys(pyplay):
         "site.yml": play.format(f"copy: {{content: a, dest: '{pyplay.root}/made'}}"),
         "fails.yml": play.format("debug: , fail: "),
     })  # fmt: skip
-    assert (pyplay("apply", "site.yml", "--yes").code, pyplay("fails.yml").code) == (0, 2)
+    assert (pyplay("apply", "site.yml", "--auto-approve").code, pyplay("fails.yml").code) == (0, 2)
 
     def document(line):
         shown = json.loads(pyplay(*line.split(), "--format", "json").out)

@@ -85,7 +85,7 @@ def test_resume_prune_and_destroy_take_the_way_of_the_run(run, pyplay, home):
     pyplay.write({"site.yml": play(*tasks)})
     run("site.yml", code=2, names_cluster=True)
     (home / "go").touch()
-    run("resume", "--yes")
+    run("resume", "--auto-approve")
     assert names_in(home) == ["go", "kept", "pruned"]
     for name in "kept", "pruned":
         (home / name).unlink()

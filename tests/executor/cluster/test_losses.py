@@ -70,7 +70,7 @@ def test_the_hosts_of_a_lost_worker_are_unreachable_and_resume_asks(run, logged,
     refused = run("resume")
     assert "the outcome of 'Wait' is unknown" in refused.out + refused.err
     assert logged("demo1") == ONCE[:2]
-    assert run("resume", "--yes").code == 0
+    assert run("resume", "--auto-approve").code == 0
     assert (logged("demo1"), logged("demo2")) == (["first", "second", "second", "third"], ONCE)
 
 

@@ -136,7 +136,7 @@ def test_remove_takes_one_version_and_keeps_dependencies(project):
     assert "acme.web 1.0.0 needs acme.base" in project.mirror("remove", "m", "acme.base", "1.0.0", code=1)
     assert "does not have" in project.mirror("remove", "m", "acme.base", "2.0.0", code=1)
     assert "matches 2 packages" in project.mirror("remove", "m", "acme.web", "1.0.0", code=1)
-    assert "Would remove 1 version" in project.mirror("remove", "m", "acme.base", "1.0.0", "--force", "--dry-run")
+    assert "Would remove 1 version" in project.mirror("remove", "m", "acme.base", "1.0.0", "--force", "--check")
     for kind in ("role", "collection"):
         project.mirror("remove", "m", f"{kind}:acme.web", "1.0.0")
     assert project.mirror("list", "m") == "collection galaxy.ansible.com/acme.base 1.0.0\n"

@@ -59,7 +59,7 @@ def test_dependencies_stay_and_a_dry_run_changes_nothing(project: InProcess) -> 
         build(project, f"collections: ['acme.lib:{version}']\nroles: [{{name: acme.base, version: {version}}}]")
     build(project, "collections: [acme.app]\nroles: [acme.web]")
     before = tree_hash(project.root / "site")
-    preview = project.mirror("prune", "site", "--keep", "1", "--dry-run")
+    preview = project.mirror("prune", "site", "--keep", "1", "--check")
     assert tree_hash(project.root / "site") == before
     assert "acme/lib 1.0.0: acme.app 1.0.0 needs it" in preview
     done = project.mirror("prune", "site", "--keep", "1")

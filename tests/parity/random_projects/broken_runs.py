@@ -261,7 +261,7 @@ def check(seed: int, directory: Path, *, repeats: bool = False) -> str:
         return what
     for path in example.state.glob("down-*"):
         path.unlink()
-    resumed = example.pyplay("resume", "--yes")
+    resumed = example.pyplay("resume", "--auto-approve")
     report = f"{what}\n{broken.err}\n{resumed.err}"
     assert resumed.code == 0, f"{report}\n{resumed.out}"
     after, doubts = example.traces(), _named_doubts(resumed.err)

@@ -254,7 +254,7 @@ def test_resume_goes_on_at_the_rejected_line(rack):
     output = rack.play(f"- cisco.ios.ios_command: {{commands: write memory}}\n{SET_NTP}", code=2)
     assert f'"msg": "{NTP}\\r\\n{INVALID}' in output
     del switch.answers[NTP]
-    rack.run("resume", "--yes")
+    rack.run("resume", "--auto-approve")
     assert (NTP in switch.config, switch.heard.count("write memory")) == (True, 1)
 
 
@@ -266,7 +266,7 @@ def test_resume_asks_about_an_edit_that_broke_off_and_runs_its_handler(rack, ans
     rack.play(f"{SET_NTP}  notify: save", code=2, handlers=handlers)
     switch.config[NTP] = {}
     assert "is unknown" in rack.run("resume", code=None)
-    rack.run("resume", "--yes")
+    rack.run("resume", "--auto-approve")
     assert (switch.heard.count(NTP), switch.heard.count("write memory")) == (1, 1)
 
 

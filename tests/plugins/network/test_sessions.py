@@ -29,9 +29,9 @@ def test_resume_redoes_the_uncommitted_tasks_and_no_others(rack, tmp_path):
     with vendor_device(rack, "netconf", "ansible.netcommon.default") as device:
         rack.play(TRANSACTION, code=2)
         assert "the uncommitted changes of 'edit'" in rack.run("resume", code=1)
-        rack.run("resume", "--yes", code=2)
+        rack.run("resume", "--auto-approve", code=2)
         (tmp_path / "approved").touch()
-        rack.run("resume", "--yes")
+        rack.run("resume", "--auto-approve")
     assert [line.split()[-1][-3:] for line in device.config][-2:] == ["one", "two"]
     assert (device.heard.count("commit"), (tmp_path / "count").read_text()) == (2, "once\n")
 
@@ -55,7 +55,7 @@ def test_resume_enters_the_mode_again_in_which_a_loop_has_stopped(rack):
     loop = ["write memory", *lines]
     rack.play(f"- {{ansible.netcommon.cli_command: {{command: '{{{{ item }}}}'}}, loop: {loop}}}", code=2)
     assert "cannot use --done" in rack.run("resume", "--done", "sw1", code=None)
-    rack.run("resume", "--yes")
+    rack.run("resume", "--auto-approve")
     assert [line for line in switch.heard if line in loop] == loop + lines
 
 
@@ -68,7 +68,7 @@ def test_a_loop_does_not_go_on_outside_the_mode_that_it_has_lost(rack):
     switch.answers["logging host one"] = hang_up_once
     output = rack.play(f"- {{ansible.netcommon.cli_command: {{command: '{{{{ item }}}}'}}, loop: {loop}}}", code=2)
     assert "uncommitted work (configuration mode)" in output
-    rack.run("resume", "--yes")
+    rack.run("resume", "--auto-approve")
     assert [line for line in switch.heard if line in loop] == loop[:2] + loop
 
 
@@ -77,7 +77,7 @@ def test_resume_repeats_a_rejected_item_within_its_mode(rack):
     switch.answers["logging host one"] = switches.INVALID
     rack.play(f"- {{ansible.netcommon.cli_command: {{command: '{{{{ item }}}}'}}, loop: {loop}}}", code=2)
     del switch.answers["logging host one"]
-    rack.run("resume", "--yes")
+    rack.run("resume", "--auto-approve")
     assert [line for line in switch.heard if line in loop] == loop + loop
 
 
@@ -148,10 +148,10 @@ def test_resume_saves_the_lines_that_had_arrived(rack):
     switch, save = rack.add(), "copy running-config startup-config"
     switch.answers[save] = switches.INVALID
     rack.play("- cisco.ios.ios_config: {lines: [logging host one], save_when: changed}", code=2)
-    rack.run("resume", "--yes", code=2)
+    rack.run("resume", "--auto-approve", code=2)
     del switch.answers[save]
-    assert "may not have saved" in rack.run("resume", "--yes", "--done", "all", code=1)
-    assert "changed=1" in rack.run("resume", "--yes")
+    assert "may not have saved" in rack.run("resume", "--auto-approve", "--done", "all", code=1)
+    assert "changed=1" in rack.run("resume", "--auto-approve")
     assert (switch.heard.count("logging host one"), switch.heard.count(save)) == (1, 3)
 
 

@@ -108,7 +108,7 @@ def replace_the_group(aws, vpc, _instance):
 
 
 def leave(aws, _vpc, _instance):
-    assert "Nothing to do" in aws.run("plan", "--detailed-exitcode")
+    assert "Nothing to do" in aws.run("plan", "--exit-code")
 
 
 @pytest.mark.long
@@ -175,7 +175,7 @@ def test_counted_instances_are_renamed_and_scaled(aws):
     aws.write(machine("b", exact_count=2))
     aws.run("apply")
     assert len(aws.instances()) == 2
-    assert "Nothing to do" in aws.run("plan", "--detailed-exitcode")
+    assert "Nothing to do" in aws.run("plan", "--exit-code")
     aws.run("destroy")
     assert not aws.instances()
 
@@ -214,7 +214,7 @@ def test_a_saved_plan_is_refused_once_the_instance_has_changed(aws):
     aws.run("apply")
     [instance] = aws.instances()
     aws.write(machine("b"))
-    aws.run("plan", "--out", "saved.plan")
+    aws.run("plan", "--output", "saved.plan")
     aws.ec2.create_tags(Resources=[instance], Tags=[{"Key": "Name", "Value": "c"}])
     done = aws.pyplay("apply", "saved.plan")
     assert done.code != 0
@@ -227,7 +227,7 @@ def test_a_saved_plan_is_refused_once_the_instance_has_changed(aws):
 def test_a_renamed_bucket_is_a_new_one_and_data_is_removed_only_on_request(aws):
     aws.write(bucket("first"))
     aws.run("apply")
-    assert "Nothing to do" in aws.run("plan", "--detailed-exitcode")
+    assert "Nothing to do" in aws.run("plan", "--exit-code")
     aws.s3.delete_bucket_tagging(Bucket="first")
     assert "team=a" in aws.run("drift", code=2)
     aws.run("apply")

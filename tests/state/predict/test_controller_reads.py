@@ -231,7 +231,7 @@ def test_a_strict_apply_stops_at_a_template_that_a_command_has_rewritten(pyplay)
 
 def test_a_converged_fetch_is_no_work_but_the_apply_looks_again(pyplay):
     write(pyplay, [WRITERS["fetch"], *READERS["copy"][1]], dict.fromkeys(("wanted", "data/file", "out"), "old"))
-    assert "Nothing to do" in succeed(pyplay, "plan", "site.yml", "--detailed-exitcode", "-o", "x.plan")
+    assert "Nothing to do" in succeed(pyplay, "plan", "site.yml", "--exit-code", "-o", "x.plan")
     pyplay.write({"wanted": "new"})
     succeed(pyplay, "apply", "x.plan", "--strict")
     assert (pyplay.root / "out").read_text() == "new"

@@ -34,7 +34,7 @@ def files(pyplay):
 @pytest.mark.full
 def test_a_destroy_plan_is_saved_shown_and_applied_once(applied):
     before = files(applied)
-    planned = applied("plan", "--destroy", *HOSTS, "site.yml", "-o", "x.plan", "--json", "--detailed-exitcode")
+    planned = applied("plan", "--destroy", *HOSTS, "site.yml", "-o", "x.plan", "--json", "--exit-code")
     document = json.loads(planned.out)
     assert (planned.code, document["destroy"], document["orphans"]["totals"]["remove"]) == (2, True, 3)
     assert files(applied) == before
@@ -56,7 +56,7 @@ def test_a_destroy_plan_is_saved_shown_and_applied_once(applied):
     assert applied("apply", *HOSTS, "site.yml", "--auto-approve").code == 0
     assert (applied("apply", "x.plan").code, files(applied)) == (6, before)
     assert applied("destroy", *HOSTS, "site.yml", "--parallelism", "1", "--auto-approve").code == 0
-    empty = applied("plan", "--destroy", *HOSTS, "--stack", "site.yml", "--detailed-exitcode")
+    empty = applied("plan", "--destroy", *HOSTS, "--stack", "site.yml", "--exit-code")
     assert (empty.code, empty.out.splitlines()[-1]) == (0, "Destroy: nothing to do.")
 
 

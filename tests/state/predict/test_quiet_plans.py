@@ -125,7 +125,7 @@ def test_the_hint_is_the_line_that_declares_a_task(converged):
     assert entries(converged("plan", *WORDS)) == ["! Add users", "? Tidy"]
     assert entries(converged("plan", *WORDS, "-e", "editor=ed")) == ["~ Profile", "! Add users", "? Tidy"]
     converged.write({"ansible.cfg": f"[pyplay]\n{line}\n  share: Add users\n"})
-    planned = converged("plan", *WORDS, "--detailed-exitcode")
+    planned = converged("plan", *WORDS, "--exit-code")
     assert (planned.code, planned.out) == (0, "Nothing to do on 1 host: 6 unchanged.\n")
 
 

@@ -18,4 +18,4 @@ def test_a_handler_that_includes_tasks_stays_pending_until_they_succeed(pyplay):
     pyplay.write({"ready": ""})
     assert pyplay("apply", "site.yml", "--auto-approve").code == 0
     assert (pyplay.root / "tries").read_text() == "\n\n"
-    assert pyplay("plan", "site.yml", "--detailed-exitcode").code == 0
+    assert pyplay("plan", "site.yml", "--exit-code").code == 0

@@ -297,7 +297,7 @@ def test_the_setting_acts_only_in_a_prune_and_what_it_cannot_take_is_no_work(pyp
     assert len(files(pyplay)) == 3
     apply(pyplay, "--prune")
     assert files(pyplay).keys() == {"edited", "other"}
-    assert pyplay("plan", "site.yml", "--prune", "--detailed-exitcode").code == 0
+    assert pyplay("plan", "site.yml", "--prune", "--exit-code").code == 0
     apply(pyplay, "--prune")
 
 

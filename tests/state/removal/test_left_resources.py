@@ -35,7 +35,7 @@ def left_by_a_prune(pyplay, *words):
 @pytest.mark.full
 def test_later_plans_count_them_until_they_are_removed(pyplay):
     said = left_by_a_prune(pyplay)
-    later = pyplay("plan", "site.yml", "--prune", "--with-data", "--detailed-exitcode")
+    later = pyplay("plan", "site.yml", "--prune", "--with-data", "--exit-code")
     assert (
         later.code,
         "4 resources remain on the hosts, but no task declares them" in later.out,

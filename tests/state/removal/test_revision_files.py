@@ -84,7 +84,7 @@ def test_a_saved_plan_has_no_ignored_file_that_it_has_not_read(site):
     ignore_secrets(site)
     site.run.write({"site.yml": SITE.replace("# more", UNDECIDED)})
     key = {"PYPLAY_KEY": "k" * 32}
-    assert site.run("plan", "site.yml", "--limit", "a", "--out", "../plan", **key).code == 0
+    assert site.run("plan", "site.yml", "--limit", "a", "--output", "../plan", **key).code == 0
     assert CANARY not in ascii(read_proposal(str(site.run.root / "../plan"), find_key(key)).snapshot)
     site.run.write({"secrets/staging": "edited"})
     done = site.run("apply", "../plan", **key)
@@ -94,7 +94,7 @@ def test_a_saved_plan_has_no_ignored_file_that_it_has_not_read(site):
 def test_an_apply_reads_an_ignored_file_that_another_job_has_written_again(site):
     ignore_secrets(site)
     site.run.write({"site.yml": SITE.replace("# more", UNDECIDED)})
-    assert site.run("plan", "site.yml", "--limit", "a", "--out", "../plan").code == 0
+    assert site.run("plan", "site.yml", "--limit", "a", "--output", "../plan").code == 0
     site.run.write({"secrets/staging": "read"})
     assert (site.run("apply", "../plan").code, site.files["a.secret"]) == (0, "read")
 
@@ -249,7 +249,7 @@ OPTIONAL = """- {command: echo staging, register: stage}
 def test_a_saved_plan_takes_an_ignored_file_from_the_checkout_of_its_apply_or_stops(site, tmp_path, content):
     ignore_secrets(site)
     site.run.write({"site.yml": SITE.replace("# more", OPTIONAL)})
-    assert site.run("plan", "site.yml", "--limit", "a", "--out", "../plan").code == 0
+    assert site.run("plan", "site.yml", "--limit", "a", "--output", "../plan").code == 0
     job = shutil.copytree(site.run.root, tmp_path / "job", symlinks=True)
     shutil.rmtree(site.run.root / "secrets")
     site.run.root = job

@@ -418,7 +418,7 @@ def test_a_vault_file_is_restored_and_stays_secret(site):
 def test_the_revision_of_a_saved_plan_is_what_was_planned(site, tmp_path):
     first = site.run.root
     site.run.write({"app.j2": "one"})
-    assert site.run("plan", "site.yml", "--out", "../site.plan").code == 0
+    assert site.run("plan", "site.yml", "--output", "../site.plan").code == 0
     site.run.root = shutil.copytree(first, tmp_path / "job")
     shutil.rmtree(first)
     first.mkdir()  # local tasks run there

@@ -263,7 +263,7 @@ def test_ctrl_c_leaves_nothing_running_and_the_run_can_be_resumed(pyplay, core) 
         os.killpg(run.pid, signal.SIGINT)
         run.communicate()
     assert wait_until(lambda: not processes_in(pyplay.root))
-    passes(pyplay("resume", "--yes"))
+    passes(pyplay("resume", "--auto-approve"))
     assert (pyplay.root / "log").read_text() == "once\n"
 
 

@@ -198,5 +198,5 @@ def test_an_interrupt_starts_no_further_item_and_resume_repeats_none_that_has_en
         process.communicate()
     assert sorted(site.log()["a"]) == ["1", "2", "3", "4"]
     (site.root / "go").touch()
-    assert site.resume("--yes").code == 0
+    assert site.resume("--auto-approve").code == 0
     assert sorted(site.log()["a"]) == ["1", "4", "5", "6"]

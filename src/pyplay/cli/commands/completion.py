@@ -161,8 +161,7 @@ def _positional_arguments(words: Sequence[str], options: Sequence[click.Option])
 def _long_option_names(options: Iterable[click.Option]) -> Iterator[str]:
     for option in options:
         if not option.hidden:
-            names = {*option.opts, *option.secondary_opts}.difference(getattr(option, "old", ()))
-            yield from (name for name in names if name.startswith("--"))
+            yield from (name for name in (*option.opts, *option.secondary_opts) if name.startswith("--"))
 
 
 def _option_expecting_value(word: str, options: Iterable[click.Option]) -> click.Option | None:
@@ -173,7 +172,7 @@ def _option_expecting_value(word: str, options: Iterable[click.Option]) -> click
 
 def _complete_value(option: click.Option, before: Sequence[str], word: str) -> list[str]:
     if isinstance(option.type, click.Choice):
-        return _with_prefix(word, {*map(str, option.type.choices)}.difference(getattr(option, "old_choices", ())))
+        return _with_prefix(word, map(str, option.type.choices))
     names = set(option.opts)
     if names.intersection(_HOST_OPTIONS):
         return _complete_in_list(word, _hosts(before))

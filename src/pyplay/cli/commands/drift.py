@@ -21,9 +21,7 @@ DRIFT_OPTIONS = (
     *FORMAT,
     *NO_DIFF,
     shared_options.exit_code("there is drift", default=True),
-    o.option(
-        "--strict", is_flag=True, is_newer=True, help="Treat unmanaged changes in the watched directories as drift."
-    ),
+    o.option("--strict", is_flag=True, help="Treat unmanaged changes in the watched directories as drift."),
     o.option("--accept", is_flag=True, help="Record the current state in the ledger, or only that of each PATH."),
     o.option("--playbook-dir", metavar="DIR", help="Find group_vars, host_vars and modules in this directory."),
 )

@@ -42,7 +42,6 @@ SKIP_UNCHANGED = (
     o.option(
         "--skip-unchanged/--no-skip-unchanged",
         default=None,
-        is_newer=True,
         help="Skip the hosts on which the apply would only repeat the last one.",
     ),
 )

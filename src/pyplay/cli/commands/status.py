@@ -35,7 +35,7 @@ _OPTIONS = (
         metavar="STATE",
         help=f"Show only rows in this state: {', '.join(STATES)}, or `problem` for any problem. Can be repeated.",
     ),
-    *shared_options.formats("text", "json", "names", "prometheus", "html", old=("table",)),
+    *shared_options.formats("text", "json", "names", "prometheus", "html"),
     shared_options.output("Write to this file, and replace it atomically.", default="-"),
     shared_options.exit_code("any of the shown hosts has a problem"),
     o.option(

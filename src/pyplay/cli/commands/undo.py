@@ -14,14 +14,12 @@ lazy from pyplay.commands.undo import undo
 @o.option(
     "--run-pre-post-tasks",
     is_flag=True,
-    is_newer=True,
     help="In a play with `serial`, run pre_tasks and post_tasks around each batch. Implies --run-handlers.",
 )
 @o.option(
     "--restore-files",
     metavar="TASK",
     multiple=True,
-    is_newer=True,
     help="Restore only the files that changed while this command task ran. The name may contain *. Repeatable.",
 )
 @o.shared(*REVERT_OPTIONS)

@@ -13,7 +13,6 @@ LOCK = (option("--lock-timeout", type=Seconds(), metavar="SECONDS", help="How lo
 LOCKOUT = (
     option(
         "--on-lockout",
-        is_newer=True,
         type=click.Choice(("ask", "undo", "warn", "ignore")),
         help="What to do if a new SSH login to a changed host fails (default: ask, or stop a rolling play and fail).",
     ),
@@ -22,7 +21,6 @@ LOCKOUT = (
 _WITH_DATA = o.option("--with-data", is_flag=True, help="Also remove home directories, databases and package data.")
 PRUNE_EXISTING = option(
     "--prune-existing",
-    is_newer=True,
     multiple=True,
     metavar="NAME",
     help="Also remove what existed before the first apply, by role, task, key or '*'; repeatable.",

@@ -51,5 +51,5 @@ def refuse_other_options(mode: str, allowed: Collection[str | None]) -> None:
         if isinstance(parameter, click.Option) and is_given and mode not in parameter.opts:
             if parameter.name in allowed:
                 continue
-            name = max((name for name in parameter.opts if name not in getattr(parameter, "old", ())), key=len)
+            name = max(parameter.opts, key=len)
             raise OptionsError.of("plan-option", f"{name} cannot be used with {mode}")

@@ -1,7 +1,6 @@
 """The options that mean the same on all of pyplay's own commands. Ansible's commands keep Ansible's options."""
 
 from collections.abc import Callable
-from functools import partial
 from typing import Any
 
 import click
@@ -12,43 +11,41 @@ from pyplay.cli.options import option
 type Decorator = Callable[[Any], Any]
 
 _FORMAT_KEY = "pyplay.format"
-_option = partial(option, is_newer=True)
 
 
 def check(name: str = "check", text: str = "Show what would be done, and change nothing.", **more: Any) -> Decorator:
     """Return the option to change nothing, as the parameter `name`."""
-    return _option("-C", "--check", name, old=["--dry-run"], is_flag=True, help=text, **more)
+    return option("-C", "--check", name, is_flag=True, help=text, **more)
 
 
 def auto_approve(text: str = "Do not ask for confirmation.") -> Decorator:
     """Return the option not to ask."""
-    return _option("-y", "--auto-approve", old=["--yes"], is_flag=True, help=text)
+    return option("-y", "--auto-approve", is_flag=True, help=text)
 
 
 def output(text: str, **more: Any) -> Decorator:
     """Return the option that names the file to write."""
-    return _option("-o", "--output", old=["--out"], metavar="FILE", help=text, **more)
+    return option("-o", "--output", metavar="FILE", help=text, **more)
 
 
 def exit_code(finding: str, *, default: bool = False) -> Decorator:
     """Return the option to exit with 2 on a `finding`. Where that is the `default`, it has a negation."""
     name = "--exit-code" + "/--no-exit-code" * default
     text = f"Exit with 2 if {finding}{' (default)' * default}."
-    return _option(name, old=["--detailed-exitcode"], is_flag=True, default=default, help=text)
+    return option(name, is_flag=True, default=default, help=text)
 
 
-def formats(*names: str, text: str = "The output format.", old: tuple[str, ...] = ()) -> tuple[Decorator, ...]:
+def formats(*names: str, text: str = "The output format.") -> tuple[Decorator, ...]:
     """Return `--format` and `--json`, as the parameters `output_format` and `as_json`."""
-    return _format(names, old, help=text), _json()
+    return _format(names, help=text), _json()
 
 
-def _format(names: tuple[str, ...], old: tuple[str, ...] = (), **more: Any) -> Decorator:
-    choice = click.Choice([*names, *old])
-    return _option("--format", "output_format", type=choice, old_choices=old, metavar="|".join(names), **more)
+def _format(names: tuple[str, ...], **more: Any) -> Decorator:
+    return option("--format", "output_format", type=click.Choice(names), metavar="|".join(names), **more)
 
 
 def _json(**more: Any) -> Decorator:
-    return _option("--json", "as_json", is_flag=True, help="The same as --format json.", **more)
+    return option("--json", "as_json", is_flag=True, help="The same as --format json.", **more)
 
 
 def _note_format(context: click.Context, _option: click.Parameter, value: str | None) -> None:

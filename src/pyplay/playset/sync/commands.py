@@ -86,7 +86,7 @@ class Commands:
         """
         stack = stack or self.application.name
         args = ["plan", "--json", f"--stack={stack}", *self._selection(), str(self._playbook)]
-        args += [f"--out={self.scratch}/plan"] * save + ["--prune"] * (prune or self.playset.prune_resources)
+        args += [f"--output={self.scratch}/plan"] * save + ["--prune"] * (prune or self.playset.prune_resources)
         return self._plan(args)
 
     def _plan(self, args: list[str]) -> PlanDocument:

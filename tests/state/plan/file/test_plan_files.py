@@ -46,7 +46,7 @@ def test_the_schema_lists_every_enumerated_value() -> None:
 @pytest.mark.long
 def test_a_plan_file_is_recognized_by_its_content_and_shown_as_documented(pyplay: CommandLine) -> None:
     pyplay.write({"plan": SITE})
-    made = pyplay("plan", "plan", "-o", "saved.yml", "--json", "--detailed-exitcode")
+    made = pyplay("plan", "plan", "-o", "saved.yml", "--json", "--exit-code")
     assert made.code == 2, made.err
     assert pyplay("show", "saved.yml", "--json").out == made.out
 

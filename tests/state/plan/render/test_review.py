@@ -178,7 +178,7 @@ def test_a_converged_host_has_nothing_to_do(pyplay):
             "{file: {path: '{{ d }}/none', state: file}, failed_when: false}",
         ],
     )
-    planned = pyplay("plan", *WORDS, "--detailed-exitcode")
+    planned = pyplay("plan", *WORDS, "--exit-code")
     assert (planned.code, planned.out.splitlines()[-1]) == (0, "Nothing to do on 1 host: 1 unchanged."), planned.out
     assert re.findall(r"(?m)^ +(\S) file .*, rescued or ignored", planned.out) == ["x", "x"]
     assert "fails" not in planned.out
