@@ -18,7 +18,6 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
-from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.drift import EXISTS, NO_DIFF, drifted_attributes, groups_of, names_to_watch, watched_groups
 from pyplay.ledger.model import (
     IDENTITY,
@@ -35,8 +34,10 @@ from pyplay.ledger.model import (
     Unreadable,
 )
 from pyplay.ledger.resources.bounds import merged_needs, merged_or_latest
+from pyplay.ledger.resources.kept import without_keys
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import DIGESTS, FILE_CONTENT, Attributes, Change, Resource
+from pyplay.ledger.resources.undo_data import UndoData
 
 _MAX_SECRET_NAMES = 300
 _TEXT_DATA = ("content", "written", "edits")  # the undo data with which a file's text is restored
@@ -228,18 +229,18 @@ def _without_drift(
     return original
 
 
-def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: JsonObject) -> dict[str, Any]:
+def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: UndoData) -> UndoData:
     """Return the undo data of a change to an adopted resource, without drift and the playbook's own earlier text.
 
     `previous` is the entry before the change, and `older` is its undo data.
     """
-    kept = dict(resource.kept)
+    kept = resource.kept.copy()
     recorded = previous.attributes
     if recorded is None:
         return kept
     # Unless pyplay has overwritten other text before, the text that a task has declared is all that was there.
     if "content" in _declared_attributes(previous, resource) and older.keys().isdisjoint(_TEXT_DATA):
-        kept = {name: value for name, value in kept.items() if name not in _TEXT_DATA}
+        kept = without_keys(kept, _TEXT_DATA)
     drifted = set(drifted_attributes(previous, own_attributes(resource.before)))
     if "live" in drifted:  # the running value of a kernel parameter
         kept["live"] = recorded["live"]

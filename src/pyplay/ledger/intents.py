@@ -8,9 +8,7 @@ task. All intents of a scope are in one document.
 """
 
 import hashlib
-import json
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from typing import Any
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.claims import Report, own_attributes
@@ -21,7 +19,9 @@ from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machine_records import admitted
 from pyplay.ledger.model import ChangeRecord, Claim, Document, Key, LedgerEntry, Transaction
 from pyplay.ledger.prefetch import prefetched
+from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId
+from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.ledger.selection import Selection
 from pyplay.ledger.writer import Writer, store_undo_data
 lazy from pyplay.ledger.store.sql import Ledger
@@ -169,12 +169,12 @@ def _change_between(before: Attributes | None, after: Attributes | None) -> Chan
 
 def _undo_data(
     ledger: Ledger, first: ChangeRecord, matching: Sequence[ChangeRecord], after: Attributes | None
-) -> dict[str, Any]:
+) -> UndoData:
     """Return the undo data of a recovered change.
 
     If only the `file` module created a file, pyplay wrote it empty. Any content in it therefore came from elsewhere.
     """
-    kept = json.loads(ledger.content(first.kept) or "{}")
+    kept = stored_undo_data(ledger, first.kept)
     is_only_touched = all(short_name(record.entry.claims[0].module) == "file" for record in matching)
     is_new_file = first.before is None and after is not None and "content" in after
     if is_only_touched and is_new_file:

@@ -18,7 +18,8 @@ from typing import Any, cast
 from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Transaction
-from pyplay.ledger.resources.kept import with_texts
+from pyplay.ledger.resources.kept import stored_undo_data, with_texts
+from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.ledger.writer import store_undo_data
 from pyplay.remote.module_utils.undo.edits import hidden, revert  # pyright: ignore[reportUnknownVariableType]  # code for hosts
 from pyplay.remote.module_utils.undo.packing import MAX_BYTES, decode, encode, pack
@@ -47,7 +48,7 @@ def drop_superseded(
 
 
 def _without_old_password(ledger: Ledger, entry: LedgerEntry, transaction: Transaction) -> LedgerEntry:
-    undo_data = json.loads((entry.kept and ledger.content(entry.kept)) or "{}")
+    undo_data = stored_undo_data(ledger, entry.kept)
     if undo_data.pop("password", None) is None:
         return entry
     return replace(entry, kept=store_undo_data(ledger.codec, undo_data, entry.secret, transaction))
@@ -69,19 +70,20 @@ def _with_current_arguments(entry: LedgerEntry, entries: Mapping[Key, LedgerEntr
 class _Part:
     """A resource whose undo data has the edits of its file, oldest first."""
 
-    def __init__(self, entry: LedgerEntry, undo_data: dict[str, Any]) -> None:
+    def __init__(self, entry: LedgerEntry, undo_data: UndoData) -> None:
         self.entry = entry
         self._undo_data = undo_data
-        self._stored_calls: list[_Call] = list(map(_unpacked, undo_data["edits"]))
+        self._stored_calls: list[_Call] = list(map(_unpacked, undo_data.get("edits", ())))
         self._calls: list[_Call] = self._stored_calls
-        if not all(_is_edit(edit) for call in self._calls for edit in call):  # a host has sent them
+        are_valid = all(_is_edit(edit) for call in self._calls for edit in call)  # a host has sent them
+        if "edits" not in undo_data or not are_valid:
             raise ValueError
 
     @classmethod
     def read(cls, ledger: Ledger, entry: LedgerEntry) -> _Part | None:
         """Return None unless `entry` has readable edits."""
         try:
-            return cls(entry, with_texts(ledger, json.loads((entry.kept and ledger.content(entry.kept)) or "{}")))
+            return cls(entry, with_texts(ledger, stored_undo_data(ledger, entry.kept)))
         except LookupError, TypeError, ValueError, RecursionError, zlib.error:
             return None
 
@@ -104,7 +106,7 @@ class _Part:
         ]
         if calls == self._stored_calls:
             return self.entry
-        undo_data = {**self._undo_data, "edits": [pack(encode(json.dumps(call))) for call in calls]}
+        undo_data: UndoData = {**self._undo_data, "edits": [pack(encode(json.dumps(call))) for call in calls]}
         return replace(self.entry, kept=store_undo_data(ledger.codec, undo_data, self.entry.secret, transaction))
 
 

@@ -9,15 +9,12 @@
 The controller writes many reports at once. It needs no lock for that, because the write is retried after a conflict.
 """
 
-import json
 import time
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from pathlib import PurePosixPath
-from typing import Any
 
 from pyplay.base.dataclass import replace
-from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.claims import (
     MANY_CLAIMS,
     ClaimIndex,
@@ -47,10 +44,18 @@ from pyplay.ledger.model import (
 )
 from pyplay.ledger.observed_files import record_of_observation, reveals_secret_path, with_secret_paths
 from pyplay.ledger.prefetch import prefetched
-from pyplay.ledger.resources.kept import FOUND, has_lost_original, merge_undo_data, with_references, without_secrets
+from pyplay.ledger.resources.kept import (
+    has_lost_original,
+    merge_undo_data,
+    parse_undo_data,
+    with_references,
+    without_keys,
+    without_secrets,
+)
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, Resource
 from pyplay.ledger.resources.path_index import PathIndex
+from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.ledger.selection import Entries, Selection
 lazy from pyplay.ledger.store.sql import Ledger
 
@@ -82,7 +87,7 @@ class EditChain:
         return digest
 
 
-def store_undo_data(codec: RowCodec, undo_data: JsonObject, secret: Sequence[str], transaction: Transaction) -> str:
+def store_undo_data(codec: RowCodec, undo_data: UndoData, secret: Sequence[str], transaction: Transaction) -> str:
     """Add `undo_data` to `transaction`, and return its digest. If it is empty, add nothing and return ""."""
     if not undo_data:
         return ""
@@ -266,7 +271,7 @@ class Writer:
         is_unreadable = (entry.kept and not older) or has_lost_original(older)
         newer = resource.kept
         if entry.ownership is Ownership.OBSERVED:  # no prune reverts this change, but it may revert a later one
-            newer = {name: value for name, value in newer.items() if name == FOUND}
+            newer = without_keys(newer, newer.keys() - {"found"})
         elif newer and previous is not None and entry.ownership is Ownership.ADOPTED:
             newer = undo_data_without_drift(previous, resource, older)
         if newer and not is_unreadable:
@@ -280,7 +285,7 @@ class Writer:
             entry=only_claimant(entry, report.claim),
             previous=previous and displaced_by(replace(previous, secret=entry.secret), report.claim),
             before=own_attributes(resource.before),
-            kept=store_undo_data(codec, {**resource.kept, **users}, entry.secret, transaction),
+            kept=store_undo_data(codec, resource.kept | users, entry.secret, transaction),
         )
         if not is_first_of_run:  # `undo` needs these only from the first change
             record = replace(record, entry=replace(record.entry, original=None), previous=None)
@@ -347,15 +352,13 @@ class Writer:
         first = min(named, key=lambda claim: claim.order)
         return first.address != report.claim.address
 
-    def _read_undo_data(self, digest: str, transaction: Transaction) -> dict[str, Any]:
+    def _read_undo_data(self, digest: str, transaction: Transaction) -> UndoData:
         """Return the undo data with this `digest`, which may still be unwritten. It is empty if it is unreadable."""
         if digest in transaction.blobs:
-            return json.loads(self._ledger.codec.read_content(transaction.blobs[digest]) or "{}")
+            return parse_undo_data(self._ledger.codec.read_content(transaction.blobs[digest]))
         blob = self._undo_blobs.get(digest) or (self._ledger.blob(digest) if digest else None)
         stored = self._ledger.codec.read_content(blob) if blob else None
-        if not stored:
-            return {}
-        return with_references(self._ledger.codec, json.loads(stored), transaction)
+        return with_references(self._ledger.codec, parse_undo_data(stored), transaction)
 
     def _update_file_content(self, entries: dict[Key, LedgerEntry], report: Report) -> None:
         """Keep a file's recorded digest up to date when parts of the file, such as lines, are edited."""
@@ -383,7 +386,7 @@ class Writer:
         entries[entry.key] = replace(entry, attributes=attributes, secret=tuple(sorted(secret)))
 
 
-def _note_of_user(user: str, previous: LedgerEntry | None, entry: LedgerEntry, *, is_first: bool) -> dict[str, Any]:
+def _note_of_user(user: str, previous: LedgerEntry | None, entry: LedgerEntry, *, is_first: bool) -> UndoData:
     """Return the undo data that says how the report of `user`, a `Claim.limited_user`, has shaped `entry`.
 
     `state.removal.execute.trust` reads these keys, and limits a removal to the rights of the users in them:

@@ -11,7 +11,8 @@ from enum import IntEnum, auto
 from typing import ClassVar
 
 from pyplay.base.source.booleans import read_boolean
-from pyplay.base.source.shapes import JsonObject, ModuleOptions, is_list
+from pyplay.base.source.shapes import ModuleOptions, is_list
+from pyplay.ledger.resources.undo_data import UndoData
 lazy from pyplay.ledger.resources.model import Attributes, Resource
 
 MEMBERSHIP = "groups:"
@@ -79,11 +80,11 @@ class Kind:
         """Return those of the attributes `names` of `resource` that a call of `module` with `args` manages."""
         return names.difference(name for name in self.on_request if args.get(name) is None)
 
-    def restoring(self, options: dict[str, object], former: Attributes, undo_data: JsonObject) -> dict[str, object]:
+    def restoring(self, options: dict[str, object], former: Attributes, undo_data: UndoData) -> dict[str, object]:
         """Return the options of a call that sets the attributes in `options` back. `former` has all known ones."""
         return options
 
-    def returning(self, options: dict[str, object], lost: Collection[str], undo_data: JsonObject) -> dict[str, object]:
+    def returning(self, options: dict[str, object], lost: Collection[str], undo_data: UndoData) -> dict[str, object]:
         """Return the options of a call that makes it again with the attributes in `options`, but not those `lost`."""
         return options
 
@@ -203,14 +204,14 @@ class _User(Kind, names="user"):
             return names
         return (names - {"groups"}) | {MEMBERSHIP + group for group in appended}
 
-    def restoring(self, options: dict[str, object], former: Attributes, undo_data: JsonObject) -> dict[str, object]:
+    def restoring(self, options: dict[str, object], former: Attributes, undo_data: UndoData) -> dict[str, object]:
         if "password" in options and "password_lock" in former:  # an empty hash must not come back unlocked
             options = options | {"password_lock": former["password_lock"]}
         if "home" in options and undo_data.get("moved"):
             options = options | {"move_home": True}
         return options
 
-    def returning(self, options: dict[str, object], lost: Collection[str], undo_data: JsonObject) -> dict[str, object]:
+    def returning(self, options: dict[str, object], lost: Collection[str], undo_data: UndoData) -> dict[str, object]:
         if "password" in lost:  # it stays locked
             options = {name: value for name, value in options.items() if name != "password_lock"}
         if "subordinate_ids" in undo_data:  # a user that is no system user would get new ones

@@ -26,7 +26,6 @@ from pyplay.base.source.shapes import ModuleOptions, Result, is_list
 from pyplay.ledger.resources.cloud import ById, texts_at, value_at
 from pyplay.ledger.resources.declarations import Declaration, has_any_value
 from pyplay.ledger.resources.entries import BadResourceError, resources_of
-from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import Attributes, Change, Resource
 from pyplay.state.calls.protocol import CANDIDATES, CERTAIN, IDS, Finding
 lazy from pyplay.state.plan.model.steps import Call
@@ -116,7 +115,7 @@ class CloudCall:
         has_written = any(resource.changes and resource.after is not None for resource in finding.resources)
         # `place` names the modules, and the paths in their results, that tell the account and region.
         if has_written and self._table.place and (account := await self.account_digest()):
-            resources = (replace(resource, kept={**resource.kept, PLACE: account}) for resource in finding.resources)
+            resources = (replace(resource, kept={**resource.kept, "place": account}) for resource in finding.resources)
             return replace(finding, resources=tuple(resources))
         return finding
 

@@ -27,7 +27,6 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import SENT_FILES
 from pyplay.ledger.resources import answers
 from pyplay.ledger.resources.entries import BadResourceError, mapping_of, resources_of
-from pyplay.ledger.resources.kept import PLACE
 from pyplay.ledger.resources.model import Resource, ResourceId
 from pyplay.remote.module_utils.readability import BARRIERS, is_public
 from pyplay.state.calls.protocol import (
@@ -350,9 +349,9 @@ class Examiner:
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         # For a resource that is created or removed, note which server the call went to. Its removal must go there too.
         if self._declaration and self._declaration.place:
-            place = {PLACE: self._declaration.place_digest(self._args, cast("TaskRemote", remote).environment)}
+            place = self._declaration.place_digest(self._args, cast("TaskRemote", remote).environment)
             resources = tuple(
-                replace(each, kept={**each.kept, **place}) if None in (each.before, each.after) else each
+                replace(each, kept={**each.kept, "place": place}) if None in (each.before, each.after) else each
                 for each in resources
             )
         unsure = bool(result.pop(UNSURE, False))

@@ -30,7 +30,7 @@ from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.machines import MachineRecord, is_proven, may_use
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.readings import manifest_of
-from pyplay.ledger.resources.kept import PLACE
+from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import ResourceId, is_open_to_others
 from pyplay.ledger.store.sql import Ledger
@@ -258,7 +258,7 @@ class _StateCollector:
         args = self._ledger.arguments(claim.arguments)
         if entry is None or args is None or IDS not in args:  # only the calls for cloud resources have `IDS`
             return False
-        made_in = json.loads(self._ledger.content(entry.kept) or "{}").get(PLACE)
+        made_in = stored_undo_data(self._ledger, entry.kept).get("place")
         remote, args = self._connect.again(claim.route, args, check_mode=True)
         return bool(made_in) and await place_of(remote, claim.module, args) != made_in
 

@@ -19,6 +19,7 @@ from pyplay.ledger.claims import Report
 from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, Claim, Key, Observation
 from pyplay.ledger.resources.kept import without_text
 from pyplay.ledger.resources.model import Attributes, Resource
+from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.remote.module_utils.secret_names import names_secret
 from pyplay.state.apply.observe.overlaps import Overlaps, may_meet_other_hosts
@@ -210,7 +211,7 @@ class TaskWatch:
             )
             # `kept` is the undo data. None is saved if the task has changed the account or package database, since no
             # undo restores the files of such a task.
-            kept = resource.kept if is_whole_effect or not self._database else dict[str, object]()
+            kept = resource.kept if is_whole_effect or not self._database else UndoData()
             if item.outcome.private:
                 kept = without_text(kept)
             marked = replace(resource, secret=secret, kept=kept)

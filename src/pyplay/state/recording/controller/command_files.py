@@ -12,7 +12,6 @@ from pyplay.base.dataclass import replace
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.model import Key
-from pyplay.ledger.resources.kept import FOUND, INTERIM
 from pyplay.ledger.resources.model import Resource, ResourceId
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import HostPlan, Plan, Step, Verdict
@@ -29,14 +28,14 @@ class CommandFiles:
         self._changes = changes
 
     def _planned_after_command(self, host: str) -> dict[ResourceId, Resource]:
-        """Return the resources of the steps from the first command on that were missing, or have `FOUND` undo data."""
+        """Return the resources of the steps from the first command on that were missing, or have `found` undo data."""
 
         def is_no_command(step: Step) -> bool:
             return not (traits_of(step.action).runs_command and step.verdict in (Verdict.ACTION, Verdict.UNDECIDED))
 
         steps = dropwhile(is_no_command, self._plan.hosts.get(host, HostPlan()).steps)
         resources = (resource for step in steps for resource in step.resources)
-        return {each.id: each for each in resources if each.before is None or FOUND in each.kept}
+        return {each.id: each for each in resources if each.before is None or "found" in each.kept}
 
     def _first_observations(self, host: str) -> dict[Key, Resource]:
         """Return each resource as the first step that names it found it."""
@@ -55,13 +54,13 @@ class CommandFiles:
     def revised(self, host: str, report: Report) -> Report:
         """Return `report` with its file as the plan has found it. Note a path that the plan has found missing."""
         if self._is_interim(host, report):
-            report = replace(report, resource=replace(report.resource, kept={**report.resource.kept, INTERIM: True}))
+            report = replace(report, resource=replace(report.resource, kept={**report.resource.kept, "interim": True}))
         resource = report.resource
         planned = self._planned(host).get(report.key.id) if resource.changes else None
         if planned is None:
             return report
-        if FOUND in planned.kept:
-            return replace(report, resource=replace(resource, kept={**resource.kept, FOUND: planned.kept[FOUND]}))
+        if "found" in planned.kept:
+            return replace(report, resource=replace(resource, kept={**resource.kept, "found": planned.kept["found"]}))
         if report.key.kind == "path" and resource.before:
             self._changes.created[report.key.scope].append(report.key.identity)
         return report

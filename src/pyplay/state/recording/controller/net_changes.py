@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-import json
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from pyplay.base.source.shapes import JsonObject
 from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry
 from pyplay.ledger.moves import move_change
-from pyplay.ledger.resources.kept import INTERIM
+from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change
+from pyplay.ledger.resources.undo_data import UndoData
 lazy from pyplay.ledger.store.sql import Ledger
 
 
@@ -29,7 +28,7 @@ class Goal(NamedTuple):
     """
 
     records: Sequence[ChangeRecord]
-    undo_data: Sequence[JsonObject]
+    undo_data: Sequence[UndoData]
     was_wiped: bool
 
     @property
@@ -52,7 +51,7 @@ class Goal(NamedTuple):
     @property
     def is_interim(self) -> bool:
         """Whether the first change found a state that an earlier task of the same run, such as a command, had left."""
-        return INTERIM in self.undo_data[0]
+        return "interim" in self.undo_data[0]
 
     @property
     def state(self) -> Attributes | None:
@@ -141,7 +140,10 @@ class NetChanges:
         unchanged = _without_net_change(current)
         self.transient = unchanged.union(*map(_without_net_change, by_run.values()))
         wiped = _wiped(current)
-        goals = [Goal(own, [_undo_data(ledger, each) for each in own], key in wiped) for key, own in chains.items()]
+        goals = [
+            Goal(own, [stored_undo_data(ledger, each.kept) for each in own], key in wiped)
+            for key, own in chains.items()
+        ]
         self.goals = {goal.key: goal for goal in goals if goal.key not in unchanged}
         self.emptied = [goal for goal in goals if goal.key in unchanged and goal.has_lost_contents]
         self.superseded = {
@@ -154,10 +156,6 @@ class NetChanges:
     def changed_hosts(self) -> set[str]:
         """The hosts for which a resource differs from before."""
         return {each.entry.claims[0].host for goal in self.goals.values() if goal.is_change for each in goal.records}
-
-
-def _undo_data(ledger: Ledger, record: ChangeRecord) -> JsonObject:
-    return json.loads(ledger.content(record.kept) or "{}") if record.kept else {}
 
 
 def _records_of(ledger: Ledger, run: str, hosts: Collection[str]) -> Iterator[ChangeRecord]:

@@ -17,6 +17,7 @@ from pyplay.ledger.claims import own_attributes, record_of_claims
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.model import ChangeRecord, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.resources.model import DIGESTS, Change, Resource
+from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.ledger.writer import store_undo_data
 from pyplay.state.plan.model.removals import NO_LONGER_EXISTS, Disposition, Obstacle, Removal, RemovalAnswer, Status
 from pyplay.state.removal.common.dispositions import (
@@ -175,8 +176,8 @@ def save_changes(ledger: Ledger, run: str, route: JsonObject, changes: Iterable[
         after = own_attributes(resource.after)
         secret = tuple(sorted({*removal.entry.secret, *DIGESTS.intersection(before)}))
         # A user other than root could forge the undo data, so note who has reported it (see `trust`).
-        reporter = {"users": [claim.limited_user]} if claim.limited_user else {}
-        undo_data_digest = store_undo_data(ledger.codec, {**resource.kept, **reporter}, secret, transaction)
+        reporter: UndoData = {"users": [claim.limited_user]} if claim.limited_user else {}
+        undo_data_digest = store_undo_data(ledger.codec, resource.kept | reporter, secret, transaction)
         entry = replace(record.entry, claims=(claim,), attributes=after, secret=secret)
         change = Change.REMOVE if after is None else Change.UPDATE
         transaction.changes.append(replace(record, change=change, entry=entry, before=before, kept=undo_data_digest))

@@ -3,7 +3,6 @@
 The ledger can only propose a removal. The host knows whether the resource has been edited, or is still needed.
 """
 
-import json
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -13,7 +12,8 @@ from itertools import chain
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.observed_files import ObservedFiles
-from pyplay.ledger.resources.kept import FOUND, FOUND_FIELDS, is_original_lost
+from pyplay.ledger.resources.kept import is_original_lost, stored_undo_data
+from pyplay.ledger.resources.undo_data import FOUND_FIELDS
 from pyplay.report.old_text import Writer
 from pyplay.state.plan.model.removals import Disposition, Removal, RemovalAnswer, Status, by_machine
 from pyplay.state.plan.render.access_lines import job_outline
@@ -62,8 +62,8 @@ def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
     states: defaultdict[Key, list[str]] = defaultdict(list)
     for removal in removals:
         if (file := Key(removal.key.scope, "path", removal.key.id.file)) in restored:
-            saved = (json.loads(ledger.content(digest) or "{}") for digest in removal.kept)
-            states[file] += (each[FOUND] for each in saved if FOUND in each)
+            saved = (stored_undo_data(ledger, digest) for digest in removal.kept)
+            states[file] += (each["found"] for each in saved if "found" in each)
     for removal in removals:
         # Each state is a line of tab-separated `FOUND_FIELDS`. The first field is the time, so `min` is the earliest.
         earliest = min(states.get(removal.key) or [""])

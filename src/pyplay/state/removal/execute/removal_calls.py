@@ -11,7 +11,6 @@ recreate is tried again once others are restored.
 `RemovalCall` also runs the lifecycle actions before and after each removal.
 """
 
-import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
@@ -29,7 +28,7 @@ from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import Key
 from pyplay.ledger.observed_files import record_left_home
 from pyplay.ledger.resources.entries import BadResourceError
-from pyplay.ledger.resources.kept import PLACE
+from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Resource, ResourceId
 from pyplay.ledger.store.sql import Ledger
@@ -322,7 +321,7 @@ class RemovalCall:
         if declaration and not declaration.by_id:
             others = (claim for claim in removal.claims[1:] if claim.present and claim.module == module)
             calls = [arguments, *filter(None, (self._ledger.arguments(claim.arguments) for claim in others))]
-            arguments = creating_call(declaration, removal, calls, undo_data.get(PLACE))
+            arguments = creating_call(declaration, removal, calls, undo_data.get("place"))
             if isinstance(arguments, RemovalAnswer):
                 return arguments
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
@@ -367,8 +366,8 @@ class RemovalCall:
     ) -> RemovalAnswer | None:
         """Return a failure if a cloud resource may only seem gone, because the call used another account or region."""
         looked_in = await place_of(remote, removal.claim.module, arguments)
-        undo_data_of_all_runs = json.loads(self._ledger.content(removal.entry.kept) or "{}")
-        made_in = undo_data_of_all_runs.get(PLACE)
+        undo_data_of_all_runs = stored_undo_data(self._ledger, removal.entry.kept)
+        made_in = undo_data_of_all_runs.get("place")
         # `looked_in` is None if the module cannot report its account, and "" if the cloud has not answered.
         if looked_in is not None and (not looked_in or looked_in != made_in):
             return RemovalAnswer(Status.FAILED, _OTHER_ACCOUNT if looked_in and made_in else _UNKNOWN_ACCOUNT)

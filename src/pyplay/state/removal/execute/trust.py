@@ -1,14 +1,14 @@
 """Choose the user as whom a removal runs, so that one user's forged report never decides what another user does."""
 
-import json
 import re
 from collections.abc import Mapping
-from typing import Any, cast
+from typing import Any
 
-from pyplay.base.source.shapes import JsonObject
 from pyplay.ledger.model import Claim
+from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes
+from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.undo_data import applied_and_former, undo_data_of
@@ -38,7 +38,7 @@ def safe_route(ledger: Ledger, removal: Removal) -> Mapping[str, Any] | None:
     return _route_of_owner(removal, undo_data, authors) if is_path else None
 
 
-def untrusted_creator(removal: Removal, undo_data: JsonObject) -> str:
+def untrusted_creator(removal: Removal, undo_data: UndoData) -> str:
     """Return the user who reported that pyplay created the resource, unless that user controls `removal` anyway."""
     user = undo_data.get("first_user", "")
     return "" if user in _users_in_control(removal.claim) else user
@@ -51,26 +51,26 @@ def _users_in_control(claim: Claim) -> set[str]:
     return {task_user, login_user}
 
 
-def _route_of_owner(removal: Removal, undo_data: JsonObject, authors: set[str]) -> Mapping[str, Any] | None:
+def _route_of_owner(removal: Removal, undo_data: UndoData, authors: set[str]) -> Mapping[str, Any] | None:
     """Return the route of a task that ran as the path's owner, if that user is the only one of `authors`.
 
     For example, ann's task was the first to change her `~/.profile`, which a task of root manages, too. What she has
     reported as its former content is then written back with her rights, and not with root's.
     """
-    first_reporter = cast("str | None", undo_data.get("first_user"))
+    first_reporter = undo_data.get("first_user")
     owner = (removal.entry.attributes or {}).get("owner")
     if authors != {first_reporter} or owner != first_reporter:
         return None
     return next((claim.route for claim in removal.claims if claim.limited_user == first_reporter), None)
 
 
-def _authors_of_former_state(ledger: Ledger, removal: Removal, undo_data: JsonObject, *, is_path: bool) -> set[str]:
+def _authors_of_former_state(ledger: Ledger, removal: Removal, undo_data: UndoData, *, is_path: bool) -> set[str]:
     """Return the users other than root who could have chosen the recorded data that `removal` writes back."""
     records = [undo_data]
     # `pyplay undo` has the undo data of only one run, but also uses attributes that earlier runs have recorded.
     digest_of_all_runs = removal.entry.kept
     if digest_of_all_runs and digest_of_all_runs not in removal.kept:
-        records.append(json.loads(ledger.content(digest_of_all_runs) or "{}"))
+        records.append(stored_undo_data(ledger, digest_of_all_runs))
     reporters = {user for record in records for user in record.get("users", ())}
 
     # A user who has only changed the content or mode of a path that they own is listed apart. They can do that at any

@@ -19,7 +19,7 @@ from typing import Any
 from pyplay.base.dataclass import replace
 from pyplay.base.shortening import shorten
 from pyplay.base.source import inputs
-from pyplay.base.source.shapes import JsonObject, ModuleOptions, ResultView, is_list
+from pyplay.base.source.shapes import ModuleOptions, ResultView, is_list
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.drift import groups_of
 from pyplay.ledger.location import project_directory
@@ -27,6 +27,7 @@ from pyplay.ledger.model import ENVIRONMENT, SENT_FILES, Unreadable
 from pyplay.ledger.resources.declarations import Declaration
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change, Resource, ResourceId, text_digest
+from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.calls.protocol import IDS
 from pyplay.state.plan.model.removals import Disposition, Obstacle, Removal, RemovalAnswer, Status
@@ -100,7 +101,7 @@ class UndoByModule:
         self,
         removal: Removal,
         arguments: ModuleOptions,
-        undo_data: JsonObject,
+        undo_data: UndoData,
         user_directories: Mapping[str, str] | None = None,
     ) -> None:
         self._user_directories = user_directories

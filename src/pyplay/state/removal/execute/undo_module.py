@@ -19,6 +19,7 @@ from pyplay.ledger.model import LedgerEntry
 from pyplay.ledger.resources.contents import describe_contents, validate_contents
 from pyplay.ledger.resources.entries import resources_of
 from pyplay.ledger.resources.model import Resource
+from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.remote.module_utils.readability import is_public
 from pyplay.state.calls.protocol import surveys_of
 from pyplay.state.plan.model.removals import IS_PUBLIC, Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
@@ -41,7 +42,7 @@ def build_undo_module(_: BuiltModule, access: HostAccess) -> tuple[BuiltModule, 
     return access.builder.with_parts(access.builder.build_file(_MODULE), *surveys_of()), None
 
 
-def item_for(removal: Removal, undo_data: JsonObject, creator: str) -> dict[str, Any]:
+def item_for(removal: Removal, undo_data: UndoData, creator: str) -> dict[str, Any]:
     """Return the item for `removal`. If a `creator` is named, a path is deleted only if it belongs to that user."""
     entry = removal.entry
     applied, former = applied_and_former(removal, undo_data)

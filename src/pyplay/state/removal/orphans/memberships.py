@@ -9,13 +9,13 @@ membership that tasks have stopped declaring stays and is reported, unless `--pr
 Each claim on the user lists the groups that its task declared.
 """
 
-import json
 from collections.abc import Iterable, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.claims import declared_groups
 from pyplay.ledger.drift import groups_of, watched_groups
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.state.plan.model.removals import Advice, Disposition, Removal
 from pyplay.state.plan.model.reports import reports_of
 from pyplay.state.removal.common.access import can_log_in, grants_access
@@ -85,7 +85,7 @@ def _added_groups(remover: Remover, user: LedgerEntry) -> set[str]:
     gained = groups_of(user.attributes or {}) - groups_of(user.original or {})
     # For an account that existed before, only the undo data tells pyplay's groups from those that others added.
     if gained and user.ownership is Ownership.ADOPTED:
-        undo_data = json.loads(remover.ledger.content(user.kept) or "{}")
+        undo_data = stored_undo_data(remover.ledger, user.kept)
         return gained & groups_of(undo_data.get("altered", {}))
     return gained
 

@@ -4,11 +4,11 @@ If a run has created a file and then edited it, the removal deletes the file. If
 the removal restores the content from before the first edit. `run_undo` decides whether the removal may be made.
 """
 
-import json
 from collections.abc import Iterable
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.model import ChangeRecord, LedgerEntry, Ownership
+from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.ledger.resources.undo import UndoRule
@@ -74,7 +74,7 @@ def _state_after(ledger: Ledger, change: ChangeRecord) -> Attributes | None:
     if change.is_removal or recorded is None or found is None:
         return recorded
     # The undo data names the attributes that the change has altered. If it does not, all of them count as altered.
-    altered = json.loads(ledger.content(change.kept) or "{}").get("altered", recorded)
+    altered = stored_undo_data(ledger, change.kept).get("altered", recorded)
     names = {"owner", "group", "mode"} if change.entry.key.kind == "path" else set(found)
     untouched = names.intersection(found, recorded).difference(altered)
     return {**recorded, **{name: found[name] for name in untouched}}

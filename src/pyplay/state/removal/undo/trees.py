@@ -8,13 +8,13 @@ it unpacks a new release over `app.conf`, and a `lineinfile` then sets the port 
 not.
 """
 
-import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
 from pyplay.ledger.model import ACTION, ChangeRecord, Key, LedgerEntry, Ownership
+from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, text_digest
 from pyplay.state.plan.model.removals import Disposition, Removal
@@ -34,7 +34,7 @@ def without_states_from_clones(ledger: Ledger, changes: Iterable[ChangeRecord]) 
     for index, record in enumerate(records):
         scope, kind, path = record.entry.key
         if kind == "checkout" and record.before is None:
-            former_directory = json.loads(ledger.content(record.kept) or "{}").get("directory")
+            former_directory = stored_undo_data(ledger, record.kept).get("directory")
             # The undo data has "used" if the directory held files before the clone, and nothing if it did not exist.
             if former_directory != "used":
                 clones[scope][path] = former_directory is None
@@ -95,7 +95,7 @@ def _has_written(ledger: Ledger, tree: ChangeRecord, entry: LedgerEntry) -> bool
     file = entry.key.id.file
     if (entry.attributes or {}).get("type") == "directory":  # a tree also sets owner and mode of existing directories
         return is_within(file, tree.entry.key.id.file)
-    if overwritten := json.loads(ledger.content(tree.kept) or "{}").get("overwritten"):
+    if overwritten := stored_undo_data(ledger, tree.kept).get("overwritten"):
         return text_digest(file)[:12] in str(overwritten)
     is_added = entry.key.kind == "path" and entry.ownership is Ownership.OWNED
     return is_within(file, tree.entry.key.id.file) and not is_added
@@ -125,7 +125,7 @@ def _is_recursive(ledger: Ledger, record: ChangeRecord, module: str) -> bool:
     """Whether `module` has changed a directory together with what it holds."""
     if (record.before or {}).get("type") != "directory" or short_name(record.entry.claims[0].module) != module:
         return False
-    return "recursive" in json.loads(ledger.content(record.kept) or "{}")
+    return "recursive" in stored_undo_data(ledger, record.kept)
 
 
 def without_partly_restored_archives(removals: Sequence[Removal]) -> Iterator[Removal]:
