@@ -249,7 +249,7 @@ KEPT = {"content": "text", "written": "2", "edits": [1]}
 )
 def test_undo_data_never_bring_drift_back(recorded, found, older, kept):
     previous = entry(recorded, claim(watched=("content", "live")))
-    assert undo_data_without_drift(previous, resource(found, {"content": "2"}, kept=KEPT), older) == kept
+    assert undo_data_without_drift(previous, resource(found, {"content": "2"}, undo_data=KEPT), older) == kept
 
 
 @pytest.mark.parametrize(

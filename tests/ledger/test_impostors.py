@@ -80,7 +80,7 @@ class Site:
 
     def begin(self) -> None:
         self.runs += 1
-        self.workers = [LedgerView(self.ledger, "site", records=True) for _ in range(2)]
+        self.workers = [LedgerView(self.ledger, "site", is_recording=True) for _ in range(2)]
         self.recorder = LedgerRecorder(None, self.ledger, f"run {self.runs}", lambda _: None)
 
     def answer(self, contact: Contact) -> None:

@@ -206,7 +206,7 @@ def test_a_purge_names_the_hosts_that_have_missed_the_newest_revision(pyplay):
 
 def test_the_records_of_a_replaced_machine_go(ledger):
     ledger.write(Transaction(put=[new_run("site.yml", "apply", "run")]))
-    Writer(ledger, "run").write([report("task", {"mode": "1"}, {"mode": "2"}, kept={"content": LEAKED})])
+    Writer(ledger, "run").write([report("task", {"mode": "1"}, {"mode": "2"}, undo_data={"content": LEAKED})])
     entry = ledger.entries("web1")[FILE]
     void = Document(
         REPLACED_MACHINE.stored_as, "web1 digest", {"machine": {}, "entries": [("path", *ledger.codec.entry(entry))]}
@@ -223,7 +223,9 @@ def test_only_an_account_that_existed_before_keeps_an_old_password(ledger, befor
     key = FILE._replace(kind="user", identity="alice")
     ledger.write(Transaction(put=[new_run("site.yml", "apply", "run")]))
     Writer(ledger, "run").write([report("task", before, {"password": "1"}, key)])
-    Writer(ledger, "run").write([report("task", {"password": "1"}, {"password": "2"}, key, kept={"password": LEAKED})])
+    Writer(ledger, "run").write(
+        [report("task", {"password": "1"}, {"password": "2"}, key, undo_data={"password": LEAKED})]
+    )
     purge_runs(ledger, ["run"], Purge(ledger, (), 0, None).removals)
     assert (LEAKED.encode() in everything_in(ledger)) == stays
 

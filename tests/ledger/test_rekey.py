@@ -41,7 +41,9 @@ def with_key(ledger):
 
 
 def change(key=FILE):
-    made = report("task", {"content": "a"}, {"content": "b"}, key, kept={"content": "old" * 999}, secret=("content",))
+    made = report(
+        "task", {"content": "a"}, {"content": "b"}, key, undo_data={"content": "old" * 999}, secret=("content",)
+    )
     return replace(made, blob=b"[{},[]]")
 
 

@@ -104,7 +104,7 @@ def test_reports_decide_ownership_attributes_and_claims(ledger: Ledger, case: st
 def test_an_intent_stays_open_until_it_is_observed(
     ledger: Ledger, before: Any, found: Any, *, confirmed: bool, expected: str | None
 ) -> None:
-    planned, transaction = report("a", before, B, kept={"content": "old"}), Transaction()
+    planned, transaction = report("a", before, B, undo_data={"content": "old"}), Transaction()
     replace_intents(
         ledger, INTENT.stored(ledger, "web1"), [intents.intent_of(ledger, planned, "run", transaction)], transaction
     )

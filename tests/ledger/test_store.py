@@ -232,7 +232,7 @@ def test_which_holders_a_lock_waits_for(ledger: Ledger, *, elsewhere: bool, leas
 
 def test_push_takes_only_a_whole_and_current_pull(ledger: Ledger, tmp_path: Path) -> None:
     with closing(ledger_at(tmp_path / "source.db")) as source, closing(ledger_at(tmp_path / "foreign.db")) as foreign:
-        Writer(source, "run").write([report("task", {"mode": "1"}, {"mode": "2"}, kept={"content": "old"})])
+        Writer(source, "run").write([report("task", {"mode": "1"}, {"mode": "2"}, undo_data={"content": "old"})])
         foreign.write(Transaction(put=[ENTRY]))
         lines, others = pulled(source), pulled(foreign)
     dump.push(ledger, lines)

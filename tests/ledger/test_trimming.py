@@ -30,7 +30,9 @@ def text(version):
 
 def change(version, key=FILE, stack=STACK):
     before, after = ({"content": text_digest(text(each))} for each in (version - 1, version))
-    return report("task", before, after, key, stack=stack, kept={"content": text(version - 1)}, secret=("content",))
+    return report(
+        "task", before, after, key, stack=stack, undo_data={"content": text(version - 1)}, secret=("content",)
+    )
 
 
 def record(ledger, versions, key=FILE, stack=STACK):

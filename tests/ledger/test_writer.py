@@ -72,7 +72,7 @@ def test_what_repairs_a_tainted_resource(local, earlier, now, options, stays):
 
 
 def saving(before, after, **kept):
-    return report("a", before, after, kept=kept)
+    return report("a", before, after, undo_data=kept)
 
 
 @pytest.mark.parametrize(("runs", "of_entry", "of_change"), [
@@ -164,7 +164,7 @@ def test_an_action_names_only_the_paths_that_its_run_has_made(local, made, known
 def test_a_package_that_succeeds_another_is_ours_only_if_that_was(local, before, ownership):
     old, new = (Key("web1", "package", name) for name in ("old", "new"))
     earlier = [] if before == "unrecorded" else [report("a", before, {}, old)]
-    assert run(local, earlier, [report("b", None, {}, new, kept={"replaces": "old"})])[new].ownership == ownership
+    assert run(local, earlier, [report("b", None, {}, new, undo_data={"replaces": "old"})])[new].ownership == ownership
 
 
 @pytest.mark.parametrize(("kind", "identity", "is_gone"), [

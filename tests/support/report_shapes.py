@@ -179,7 +179,7 @@ def process(shape: Shape, size: int, directory: Path) -> int:
     with closing(ledger_at(directory / "ledger.db")) as ledger:
         steps, forecast = steps_of(shape, size, "a"), Forecast()
         Writer(ledger, "1").write([report for step in steps for report in reports_of("s", "h", step, ledger.codec)])
-        view = LedgerView(ledger, "s", records=False, trusts=True)
+        view = LedgerView(ledger, "s", is_recording=False, replaces_probes=True)
         for step in steps:
             view.recorded_resources("h", ("s", "h", step.address, step.key), step.calls[0].args)
             forecast.add(Effect(task="t", resources=step.calls[0].resources))

@@ -16,6 +16,11 @@ def state_directory(environ: Mapping[str, str]) -> str:
     return f"{state}/pyplay"
 
 
+def is_before(first: str, second: str) -> bool:
+    """Whether the run with the `timed_name` `first` began before the run `second`. An empty name is the earliest."""
+    return first < second
+
+
 def timed_name(at: float | None = None) -> str:
     """Return a unique name for something that happens now, or `at` that time. Such names sort by time."""
     seconds, fraction = divmod(time.time() if at is None else at, 1)

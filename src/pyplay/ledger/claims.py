@@ -234,7 +234,7 @@ def undo_data_without_drift(previous: LedgerEntry, resource: Resource, older: Un
 
     `previous` is the entry before the change, and `older` is its undo data.
     """
-    kept = resource.kept.copy()
+    kept = resource.undo_data.copy()
     recorded = previous.attributes
     if recorded is None:
         return kept

@@ -42,7 +42,7 @@ def intent_of(ledger: Ledger, report: Report, run: str, transaction: Transaction
         tainted=report.tainted,
         run=run,
     )
-    kept = store_undo_data(ledger.codec, resource.kept, resource.secret, transaction)
+    kept = store_undo_data(ledger.codec, resource.undo_data, resource.secret, transaction)
     return ChangeRecord(change=resource.change, entry=entry, before=own_attributes(resource.before), kept=kept)
 
 

@@ -168,7 +168,7 @@ class Writer:
                 transaction.changes.append(self._record_of_action(report))
                 continue
             if report.observation:
-                undo_data = store_undo_data(view.codec, report.resource.kept, report.resource.secret, transaction)
+                undo_data = store_undo_data(view.codec, report.resource.undo_data, report.resource.secret, transaction)
                 transaction.changes.append(record_of_observation(report, self._run, undo_data))
                 continue
             previous = entries.get(key)
@@ -264,12 +264,12 @@ class Writer:
         """
         codec = self._ledger.codec
         resource = report.resource
-        if resource.kept:
-            resource = replace(resource, kept=with_references(codec, resource.kept, transaction))
+        if resource.undo_data:
+            resource = replace(resource, undo_data=with_references(codec, resource.undo_data, transaction))
         older = self._read_undo_data(entry.kept, transaction)
         # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
         is_unreadable = (entry.kept and not older) or has_lost_original(older)
-        newer = resource.kept
+        newer = resource.undo_data
         if entry.ownership is Ownership.OBSERVED:  # no prune reverts this change, but it may revert a later one
             newer = without_keys(newer, newer.keys() - {"found"})
         elif newer and previous is not None and entry.ownership is Ownership.ADOPTED:
@@ -285,7 +285,7 @@ class Writer:
             entry=only_claimant(entry, report.claim),
             previous=previous and displaced_by(replace(previous, secret=entry.secret), report.claim),
             before=own_attributes(resource.before),
-            kept=store_undo_data(codec, resource.kept | users, entry.secret, transaction),
+            kept=store_undo_data(codec, resource.undo_data | users, entry.secret, transaction),
         )
         if not is_first_of_run:  # `undo` needs these only from the first change
             record = replace(record, entry=replace(record.entry, original=None), previous=None)
@@ -435,7 +435,7 @@ def _has_secret_path(report: Report) -> bool:
 
 def _predecessors(report: Report) -> list[Key]:
     """Return the keys of the resources that the resource of `report` has made obsolete, as a renamed package does."""
-    identities = str(report.resource.kept.get("replaces", "")).splitlines()
+    identities = str(report.resource.undo_data.get("replaces", "")).splitlines()
     return [Key(report.key.scope, report.key.kind, identity) for identity in identities]
 
 

@@ -266,7 +266,7 @@ class ProgressJournal(RunProgress):
         for entry in reversed(self.entries[host]):
             if entry.task.repeat is Repeat.BLOCK and Address(attempt.address).is_inside(entry.task.address):
                 return
-            entry.is_void = True
+            entry.is_failed_attempt = True
             self.log.entry_changed(host, entry)
 
     def interrupted(self, stopped: Sequence[StoppedTask]) -> None:

@@ -93,7 +93,7 @@ def divide(host: str, entries: Sequence[SentTask], stages: Stages, *, has_failed
     is_cut_off = bool(kept) and _is_unreachable(kept[-1])
     goes_back = kept[-1].is_failing if is_cut_off else has_failed
     if goes_back:
-        while kept and (kept[-1].is_recovering or kept[-1].is_void):
+        while kept and (kept[-1].is_recovering or kept[-1].is_failed_attempt):
             kept.pop()
     stopped = [entry for entry in kept if _must_run_again(entry, kept[-1], stages)]
     # The graph strategy goes on with other tasks after a failure, so its cleanup tasks need not be the last ones.
@@ -117,7 +117,9 @@ def divide(host: str, entries: Sequence[SentTask], stages: Stages, *, has_failed
             *(f"the outcome of '{entry.task.label}' is unknown" for entry in unanswered if entry not in stopped),
             *(f"the uncommitted changes of '{entry.task.label}' were lost when the session ended" for entry in lost),
         ],
-        has_recovered=any(entry.is_recovering or not entry.is_void for entry in set(entries).difference(kept)),
+        has_recovered=any(
+            entry.is_recovering or not entry.is_failed_attempt for entry in set(entries).difference(kept)
+        ),
         has_lost_work=bool(lost),
     )
 

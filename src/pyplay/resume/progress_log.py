@@ -124,7 +124,7 @@ class ProgressLog(ProgressListener, Reporter):
                 self._numbers[entry] = len(self._numbers)
                 flags = [entry.is_guarded, entry.is_recovering, entry.is_failing]
                 yield ["sent", str(host), entry.task.id, entry.batch, flags]
-            if entry.is_void:
+            if entry.is_failed_attempt:
                 yield ["void", self._numbers[entry]]
             number = self._numbers[entry]
             has_ended = entry.outcome is not None or self._has_stopped

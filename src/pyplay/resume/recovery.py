@@ -97,7 +97,7 @@ class _Recovery:
         self._entries.setdefault(host, []).append(self._sent[-1])
 
     def on_void(self, entry: int) -> None:
-        self._sent[entry].is_void = True
+        self._sent[entry].is_failed_attempt = True
 
     def on_loop(self, entry: int, loop: LoopProgress | None) -> None:
         self._sent[entry].loop = loop

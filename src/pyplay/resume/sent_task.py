@@ -24,7 +24,7 @@ class SentTask:
         outcome: None until the task has ended. Then its result, or only (changed, skipped, notify) if later tasks
             depend on nothing else.
         ended: When the task ended, or else when it was sent.
-        is_void: Whether it is part of a block's attempts, which have all failed.
+        is_failed_attempt: Whether it is part of a block's attempts, which have all failed.
         has_failed: Whether the task failed or its host was unreachable, and that was not ignored.
         loop: How far its loop has come. Once the task has succeeded, only an include keeps it.
         answered: The positions of the items that have ended in this run.
@@ -33,14 +33,14 @@ class SentTask:
     """
 
     __slots__ = (
-        "answered", "batch", "doubt", "ended", "has_failed", "is_failing", "is_guarded", "is_recovering", "is_void",
-        "loop", "outcome", "task", "uncommitted",
+        "answered", "batch", "doubt", "ended", "has_failed", "is_failed_attempt", "is_failing", "is_guarded",
+        "is_recovering", "loop", "outcome", "task", "uncommitted",
     )  # fmt: skip
 
     def __init__(self, task: Task, batch: int, flags: tuple[bool, bool, bool]) -> None:
         self.task, self.batch, self.has_failed, self.ended = task, batch, False, time.time()
         self.is_guarded, self.is_recovering, self.is_failing = flags
-        self.is_void = False
+        self.is_failed_attempt = False
         self.outcome: TaskResult | tuple[bool, bool, tuple[str, ...]] | None = None
         self.loop: LoopProgress | None = None
         self.answered: set[int] | None = None

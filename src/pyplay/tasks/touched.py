@@ -18,7 +18,7 @@ _PIP_LINE = re.compile(r"^ *+Successfully (?:un)?installed (.+)", re.MULTILINE)
 def touched_by(action: str, arguments: ModuleOptions, result: ResultView) -> list[tuple[str, str]]:
     """Return the kind and name of each resource that a call of `action` acts on. A command usually names none."""
     traits, module = traits_of(action), short_name(action).rpartition(".")[2]
-    if not traits.contacts_host or traits.writes_here:
+    if not traits.contacts_host or traits.writes_on_controller:
         return []
     if named_by := traits_of("package" if module in _OTHER_PACKAGE_MODULES else module).named_by:
         kind, options = named_by[0], named_by[1:]

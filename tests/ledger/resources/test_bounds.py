@@ -44,7 +44,7 @@ def test_a_large_archive_and_many_packages_pass() -> None:
 @pytest.mark.long
 def test_a_host_cannot_refer_to_stored_content() -> None:
     [resource] = resources_of([made("/a", kept={"content": "@digest", "edits": ["@digest"]})])
-    assert resource.kept == {}
+    assert resource.undo_data == {}
 
 
 def test_a_chain_of_predicted_links_is_followed_only_so_far() -> None:

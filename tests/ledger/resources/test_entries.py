@@ -61,4 +61,4 @@ def test_the_optional_fields_arrive():
     fields = {"endpoint": "db", "members": "abc", "implied": 1, "needs": [["user", "app"]], "kept": {"live": "1"}}
     (resource,) = resources_of([ENTRY | fields])
     assert (resource.endpoint, resource.members, resource.implied) == ("db", "abc", True)
-    assert (resource.needs, resource.kept) == ((("user", "app"),), {"live": "1", "altered": {"mode": "2"}})
+    assert (resource.needs, resource.undo_data) == ((("user", "app"),), {"live": "1", "altered": {"mode": "2"}})

@@ -10,7 +10,7 @@ from pyplay.state.lockout.login_guard import LoginGuard
 
 CREATES = step(resource(None, {}))
 COMMAND = step(verdict="action", action="ansible.builtin.command", irreversible=True)
-LOSES = step(resource({}, None, kept={"loss": "its contents"}))
+LOSES = step(resource({}, None, undo_data={"loss": "its contents"}))
 
 
 @pytest.mark.parametrize(("steps", "is_known"), [

@@ -120,7 +120,7 @@ def reason_of(rule, ledger, case):
     ledger.write(transaction)
     entry = LedgerEntry(**{name: case[name] for name in ("key", "run", "ownership", "attributes", "claims")})
     claims, kept = (replace(CLAIM, arguments=arguments),), (undo_data,) if undo_data else ()
-    removals = {entry.key: Removal(entry=entry, claims=claims, kept=kept, **case["removal"])}
+    removals = {entry.key: Removal(entry=entry, claims=claims, undo_digests=kept, **case["removal"])}
     if case["beside"]:
         key, disposition = case["beside"]
         removals[key] = Removal(entry=replace(entry, key=key), claims=claims, disposition=disposition)

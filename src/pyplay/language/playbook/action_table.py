@@ -82,7 +82,7 @@ class ActionTraits:
         harmless: The controller side only chooses a module or prints a message. It is therefore safe to run even
             if the action's name was computed from data that a host returned.
         detects: A fact decides which module runs. For example, `package` runs the host's package manager.
-        writes_here: The action creates files on the controller.
+        writes_on_controller: The action creates files on the controller.
         layer: The variable layer that receives the `ansible_facts` of the result. None discards them.
         facts: The facts that the built-in module may return. Other facts are not accepted, because a compromised
             host could use them to override the user's variables.
@@ -98,7 +98,7 @@ class ActionTraits:
         sure_facts: The facts that the action always sets. A plan may assume that they exist.
         expression: The option whose value is a Jinja expression without `{{ }}`, such as `that` of `assert`.
         unrendered: The option that the action gets as it was written.
-        regroups: The action changes the inventory.
+        changes_inventory: The action changes the inventory.
         loads_variables: The action exists to set variables whose names do not appear in the playbook.
         touches: What the action reads and writes on its host. The graph strategy orders tasks by this.
         inspects: What the action reads although no option names it, as kinds of resource and absolute paths.
@@ -139,7 +139,7 @@ class ActionTraits:
     ahead: str = ""
     harmless: bool = False
     detects: bool = False
-    writes_here: bool = False
+    writes_on_controller: bool = False
     layer: Literal["facts", "set_facts", "include_vars"] | None = "facts"
     facts: FactNames = NO_FACTS
     sets_variables: bool = True
@@ -151,7 +151,7 @@ class ActionTraits:
     sure_facts: tuple[str, ...] = ()
     expression: str = ""
     unrendered: str = ""
-    regroups: bool = False
+    changes_inventory: bool = False
     loads_variables: bool = False
     touches: Footprint = BARRIER
     inspects: tuple[str, ...] = ()
@@ -276,8 +276,8 @@ _WITHOUT_A_FILE = {
         _statement("import_playbook"),
         _statement("import_role"),
         _statement("import_tasks"),
-        _statement("include_role", sets_variables=True, writes_here=True),  # on behalf of the included tasks
-        _statement("include_tasks", sets_variables=True, writes_here=True),
+        _statement("include_role", sets_variables=True, writes_on_controller=True),  # on behalf of the included tasks
+        _statement("include_tasks", sets_variables=True, writes_on_controller=True),
         _statement("meta", contacts_host=False, makes=(), may_stop=True),
         ActionTraits(
             "firewalld",
@@ -367,7 +367,7 @@ _DEFAULT_TRAITS = ActionTraits("", "")
 def traits_of(action: str) -> ActionTraits:
     """Return the row of `action` (a short or full name), or the defaults if it has none."""
     if action.startswith(HANDED_OVER_PREFIX):
-        return _syntax_of(traits_of(action.removeprefix(HANDED_OVER_PREFIX)), "confidential", "writes_here")
+        return _syntax_of(traits_of(action.removeprefix(HANDED_OVER_PREFIX)), "confidential", "writes_on_controller")
     if action.startswith(OVERRIDE_PREFIX):
         return _syntax_of(SHORT_NAMES.get(action.removeprefix(OVERRIDE_PREFIX), _DEFAULT_TRAITS))
     name = action.rpartition(".")[2]

@@ -88,7 +88,7 @@ def _resource(fields: Any) -> Resource:
         opaque=bool(fields.get("opaque")),
         exact=bool(fields.get("exact")),
         implied=bool(fields.get("implied")),
-        kept=validate_undo_data(fields.get("kept")) | altered_attributes(before, after),
+        undo_data=validate_undo_data(fields.get("kept")) | altered_attributes(before, after),
         contents=validate_contents(fields["contents"]) if "contents" in fields else None,
         members=_path_digests(fields["members"]) if "members" in fields else "",
         discards=str(fields.get("discards", ""))[:40],

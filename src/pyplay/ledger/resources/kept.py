@@ -1,4 +1,4 @@
-"""Validate, merge and store the undo data of a change (`Resource.kept`).
+"""Validate, merge and store the undo data of a change (`Resource.undo_data`).
 
 The undo data is stored again whenever the resource changes. So a long `content` or item of `edits` gets a blob of its
 own, and is replaced by `REFERENCE` and that blob's digest.

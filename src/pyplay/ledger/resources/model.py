@@ -118,7 +118,7 @@ class Resource:
             changed, or `both`. It is empty if the ledger has no information.
         implied: Whether the task affects the resource without naming it, like a parent directory or a package's
             dependency. Only the call that changes such a resource reports it.
-        kept: The data needed to undo the change. It is secret, and is never compared with a plan.
+        undo_data: The data needed to undo the change. It is secret, and is never compared with a plan.
         contents: For a directory that a plan removes, what it holds (see `contents.py`).
         members: For an archive in a plan, the first 12 digits of the `text_digest` of each of its paths, with spaces
             between them. Empty if its paths are not known.
@@ -145,7 +145,7 @@ class Resource:
     secret: tuple[str, ...] = ()
     cause: str = ""
     implied: bool = False
-    kept: UndoData = field(default_factory=UndoData)
+    undo_data: UndoData = field(default_factory=UndoData)
     contents: JsonObject | None = None
     members: str = ""
     discards: str = field(default="", compare=False)

@@ -150,7 +150,7 @@ class TaskHost:
 
     def _run_step(self, task: Any, name: str, run: Callable[[], Awaitable[dict[str, Any]]]) -> dict[str, Any]:
         """Run the module or action `name` by calling `run`, and record the side effects of its result."""
-        if not task.check_mode and not (traits_of(name).reads and not traits_of(name).writes_here):
+        if not task.check_mode and not (traits_of(name).reads and not traits_of(name).writes_on_controller):
             self.stop_plan(f"it calls {name} outside check mode")
         job = replace(self._job, seconds=int(task.async_val)) if task.async_val else None
         self._remote.adjust(task.merged_environment(), check_mode=bool(task.check_mode), background=job)

@@ -244,7 +244,7 @@ def _may_set_connection(task: Task) -> bool:
     if traits.name == "set_fact":
         names = map(str, task.args) if is_map(task.args) else [str(task.args)]
         return any(name.startswith(("ansible_connection", "ansible_become", "_")) or "{" in name for name in names)
-    return not task.implicit and (traits.statement or traits.regroups or traits.layer == "include_vars")
+    return not task.implicit and (traits.statement or traits.changes_inventory or traits.layer == "include_vars")
 
 
 def may_skip_or_ignore_failure(task: Task) -> bool:
@@ -276,7 +276,7 @@ def _may_make_files(task: Task) -> bool:
     if task.delegate_to is not None:
         return True
     may_be_local = task.connection is not None and str(task.connection) not in LOGIN_KINDS
-    return may_be_local or traits_of(task.resolved_action).writes_here
+    return may_be_local or traits_of(task.resolved_action).writes_on_controller
 
 
 def registered_names(task: Task) -> tuple[str, ...]:

@@ -195,7 +195,7 @@ def fence_of(task: Task) -> str:
         return "its result also applies to other hosts"
     if not task.depends_on and task.delegate_to:
         return "it is delegated"
-    return "it writes on the controller" if traits.writes_here and not task.depends_on else ""
+    return "it writes on the controller" if traits.writes_on_controller and not task.depends_on else ""
 
 
 def _barrier_of(task: Task) -> str:

@@ -278,4 +278,4 @@ class Targets:
 def _only_reads(task: Task) -> bool:
     """Whether `task` is known to leave its host alone, and notifies nothing."""
     traits = traits_of(task.resolved_action)
-    return not task.notify and (traits.computes or traits.reads or traits.loads_variables or traits.regroups)
+    return not task.notify and (traits.computes or traits.reads or traits.loads_variables or traits.changes_inventory)

@@ -16,9 +16,11 @@ companion returns for one resource. Resources are built here as the JSON mapping
 validated like those.
 """
 
+from __future__ import annotations
+
 import hashlib
 from collections.abc import Awaitable, Iterator, Mapping, Sequence
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from pyplay.base.blocking import refuse_ahead
 from pyplay.base.dataclass import replace
@@ -50,6 +52,18 @@ class _ProbeError(Exception):
         self.finding = finding
 
 
+class _Found(NamedTuple):
+    """The resources of a call, as they are before it.
+
+    Attributes:
+        descriptions: What the `_info` companion says of each, by id.
+        told_ids: The ids that the module is told. There are none if it searches by itself.
+    """
+
+    descriptions: Mapping[str, Any]
+    told_ids: list[str]
+
+
 class CloudCall:
     """One call of `module`. `args` may hold one of two pseudo-arguments, which the module never sees.
 
@@ -72,11 +86,6 @@ class CloudCall:
         # `result` is the path of the ids in the module's result. A bucket has none, since its name is its id.
         self._name_is_id = not self._table.result  # such a module needs no check mode
 
-        # Filled while the call is predicted.
-        self._selected: list[str] = []  # the ids that the module is told
-        self._before: dict[str, Any] = {}  # the descriptions from before the call, by id
-        self._last_read: Finding | None = None  # the latest call of the `_info` companion
-
     async def run(self, *, check: bool, approved: Call | None, needs_result: bool) -> Finding:
         """Make the call, or only predict it if `check` is set. It is not made unless it matches `approved`.
 
@@ -85,7 +94,7 @@ class CloudCall:
         # If look-ahead has started this task early, it must start again after the earlier tasks.
         refuse_ahead()
         try:
-            predicted = await self._predict(needs_result=needs_result)
+            predicted, found = await self._predict(needs_result=needs_result)
         except _ProbeError as error:
             # The search for its resources has failed, so the module runs without tracking them.
             has_recorded_ids = self._exact_ids or (self._candidates or {}).get("ids")
@@ -93,19 +102,19 @@ class CloudCall:
             if has_recorded_ids or (approved and approved.resources):
                 return replace(error.finding, result={**error.finding.result, "changed": False})
             return await self._run_untracked(error.finding)
-        if check or self._are_exact_ids_gone():
+        if check or self._are_exact_ids_gone(found):
             return predicted
         if approved is not None:
             if _summary(approved.resources) != _summary(predicted.resources):
                 return replace(predicted, result={"failed": True, "changed": False}, contradicted=True)
             if not self._name_is_id and not predicted.result.get("changed"):
                 return predicted  # the module's own check mode has found nothing to do
-        finding = await self._with_account(await self._make_call(predicted))
+        finding = await self._with_account(await self._make_call(predicted, found))
         return replace(finding, machine=finding.machine or predicted.machine)
 
-    def _are_exact_ids_gone(self) -> bool:
+    def _are_exact_ids_gone(self, found: _Found) -> bool:
         """Whether a repeated call has lost all its resources. It must not make others in their place."""
-        return bool(self._exact_ids) and not self._before
+        return bool(self._exact_ids) and not found.descriptions
 
     async def _with_account(self, finding: Finding) -> Finding:
         """Return `finding` with the account and region noted in its resources, if it has created or updated one.
@@ -115,7 +124,9 @@ class CloudCall:
         has_written = any(resource.changes and resource.after is not None for resource in finding.resources)
         # `place` names the modules, and the paths in their results, that tell the account and region.
         if has_written and self._table.place and (account := await self.account_digest()):
-            resources = (replace(resource, kept={**resource.kept, "place": account}) for resource in finding.resources)
+            resources = (
+                replace(resource, undo_data={**resource.undo_data, "place": account}) for resource in finding.resources
+            )
             return replace(finding, resources=tuple(resources))
         return finding
 
@@ -143,81 +154,83 @@ class CloudCall:
             raise _ProbeError(replace(finding, result={**finding.result, "failed": True, "skipped": False}))
         return finding
 
-    async def _read(self, ids: Sequence[str]) -> dict[str, Any]:
-        """Return the descriptions of those of `ids` that exist, in the same order."""
-        if not ids:
-            return {}
-        table = self._table
-        self._last_read = await self._probe(table.read, table.read_arguments(self._args, ids))
-        descriptions = value_at(self._last_read.result, table.found)
+    async def _read(self, ids: Sequence[str]) -> Finding | None:
+        """Return the answer of the `_info` companion about `ids`, or None if there are no ids."""
+        return await self._probe(self._table.read, self._table.read_arguments(self._args, ids)) if ids else None
+
+    def _descriptions(self, read: Finding | None, ids: Sequence[str]) -> dict[str, Any]:
+        """Return the descriptions of those of `ids` that exist according to `read`, in the same order."""
+        descriptions = read and value_at(read.result, self._table.found)
         if not is_list(descriptions):
             return {}
-        by_id = {"".join(texts_at(description, table.id)): description for description in descriptions}
+        by_id = {"".join(texts_at(description, self._table.id)): description for description in descriptions}
         return {cloud_id: by_id[cloud_id] for cloud_id in ids if cloud_id in by_id}
+
+    async def _describe(self, ids: Sequence[str]) -> dict[str, Any]:
+        """Read the resources `ids`, and return the descriptions of those that exist."""
+        return self._descriptions(await self._read(ids), ids)
 
     # -- predicting the call -------------------------------------------------------------------------------------
 
-    async def _predict(self, *, needs_result: bool) -> Finding:
-        """Find the resources, and return what the call would do to them."""
+    async def _predict(self, *, needs_result: bool) -> tuple[Finding, _Found]:
+        """Find the resources. Return what the call would do to them, and how they are now."""
         named_ids = texts_at(self._args, self._table.name) if self._name_is_id else []
-        await self._select(self._exact_ids or named_ids or (self._candidates or {}).get("ids", ()))
-        gone = [self._mapping(cloud_id, None, None) for cloud_id in self._exact_ids if cloud_id not in self._before]
-        # A repeated call whose resources are gone does nothing. A module whose name is its id may lack check mode.
-        if self._last_read is not None:
-            if self._are_exact_ids_gone():
-                return self._with_resources(replace(self._last_read, result={"changed": False}), gone)
-            if named_ids:
-                return self._predict_from_fields(self._last_read, named_ids[0], needs_result=needs_result)
-        return await self._predict_in_check_mode(gone)
+        ids = self._exact_ids or named_ids or (self._candidates or {}).get("ids", ())
+        read = await self._read(ids)
+        found = self._select(self._descriptions(read, ids))
+        gone = [self._mapping(each, None, None) for each in self._exact_ids if each not in found.descriptions]
+        if read is not None and self._are_exact_ids_gone(found):
+            return _with_resources(replace(read, result={"changed": False}), gone, found), found
+        if read is not None and named_ids:  # such a module may lack check mode
+            return self._predict_from_fields(read, found, named_ids[0], needs_result=needs_result), found
+        return await self._predict_in_check_mode(found, gone)
 
-    async def _select(self, ids: Sequence[str]) -> None:
-        """Read the resources `ids`, and set `_before` and `_selected` to those on which the module is to act."""
-        table = self._table
-        self._before = await self._read(ids)
+    def _select(self, descriptions: Mapping[str, Any]) -> _Found:
+        """Return those of the described resources on which the module is to act."""
+        ids = list(descriptions)
         if not self._exact_ids:
             # A resource is of no use if the task declares a value that no update can give it.
-            usable = [cloud_id for cloud_id in self._before if table.can_become(self._before[cloud_id], self._args)]
-            if not table.count:  # without an option such as `exact_count`, a call has one resource
-                usable = usable[:1]
-            self._before = {cloud_id: self._before[cloud_id] for cloud_id in usable}
-        self._selected = list(self._before)
+            ids = [cloud_id for cloud_id in ids if self._table.can_become(descriptions[cloud_id], self._args)]
+            if not self._table.count:  # without an option such as `exact_count`, a call has one resource
+                ids = ids[:1]
+        return _Found({cloud_id: descriptions[cloud_id] for cloud_id in ids}, ids)
 
-    async def _predict_in_check_mode(self, gone: Sequence[_ResourceJson]) -> Finding:
+    async def _predict_in_check_mode(self, found: _Found, gone: Sequence[_ResourceJson]) -> tuple[Finding, _Found]:
         """Let the module predict its call. `gone` has the recorded resources that no longer exist."""
         table = self._table
-        args_with_ids = table.selecting(self._args, self._selected)
+        args_with_ids = table.selecting(self._args, found.told_ids)
         dry_run = await self._probe(self._module, args_with_ids)
         matched_ids = texts_at(dry_run.result, table.result)
-        if not self._selected:  # the module has searched by itself, and may have found another task's resource
+        if not found.told_ids:  # the module has searched by itself, and may have found another task's resource
             taken_ids = (self._candidates or {}).get("taken", ())
-            self._before = await self._read([cloud_id for cloud_id in matched_ids if cloud_id not in taken_ids])
+            found = _Found(await self._describe([each for each in matched_ids if each not in taken_ids]), [])
 
-        new_names = self._new_names() if dry_run.result.get("changed") or matched_ids else []
+        new_names = self._new_names(found) if dry_run.result.get("changed") or matched_ids else []
         changed = bool(dry_run.result.get("changed") or new_names)
         dry_run.result["changed"] = changed
         if self._present:
             removed_ids = texts_at(dry_run.result, table.removed)  # as when `exact_count` is lowered
         else:
-            removed_ids = list(self._before) if changed else []
+            removed_ids = list(found.descriptions) if changed else []
         only_updates = changed and not (new_names or removed_ids)
 
         mappings = [*gone, *(self._mapping(name, None, self._declared) for name in new_names)]
-        mappings += self._predict_existing(removed_ids, changed=changed, only_updates=only_updates)
+        mappings += self._predict_existing(found, removed_ids, changed=changed, only_updates=only_updates)
         if self._candidates is None and not self._exact_ids and not new_names:
             # This tells the recovery of an interrupted apply that nothing exists under the provisional name.
             mappings.append(self._mapping(self._provisional_name(1), None, None) | {"change": "read"})
         if self._candidates is not None and only_updates:
             # An update keeps the ids, so the plan can give them to the tasks that read this result.
             dry_run.result[CERTAIN] = table.result.partition("|")[0]  # `a|b` names alternative paths
-        return self._with_resources(dry_run, mappings)
+        return _with_resources(dry_run, mappings, found), found
 
     def _predict_existing(
-        self, removed_ids: Sequence[str], *, changed: bool, only_updates: bool
+        self, found: _Found, removed_ids: Sequence[str], *, changed: bool, only_updates: bool
     ) -> Iterator[_ResourceJson]:
         """Yield the predictions for the resources that exist already."""
         # The module does not say which resources it updates. If no attribute shows that either, all of them count.
-        updates_all = only_updates and all(self._state(each) == self._declared for each in self._before.values())
-        for cloud_id, description in self._before.items():
+        updates_all = only_updates and all(self._state(each) == self._declared for each in found.descriptions.values())
+        for cloud_id, description in found.descriptions.items():
             if cloud_id in removed_ids:
                 after = None
             elif changed:
@@ -226,24 +239,24 @@ class CloudCall:
                 after = self._state(description)
             yield self._mapping(cloud_id, description, after, changes=updates_all)
 
-    def _predict_from_fields(self, read: Finding, name: str, *, needs_result: bool) -> Finding:
+    def _predict_from_fields(self, read: Finding, found: _Found, name: str, *, needs_result: bool) -> Finding:
         """Predict the call of a module without check mode, by comparing its arguments with the description.
 
         The call also counts as changed if it has options that no description shows, or if its result is needed.
         """
-        mapping = self._mapping(name, self._before.get(name), self._declared if self._present else None)
+        mapping = self._mapping(name, found.descriptions.get(name), self._declared if self._present else None)
         must_run = self._present and (needs_result or not self._table.is_predictable(self._args))
         changed = mapping["change"] != "none" or must_run
-        return self._with_resources(replace(read, result={"changed": changed}), [mapping])
+        return _with_resources(replace(read, result={"changed": changed}), [mapping], found)
 
     def _count(self) -> int:
         """Return how many resources the task declares, and at least 1."""
         count = "".join(texts_at(self._args, self._table.count))
         return max(int(count), 1) if count.isdecimal() else 1
 
-    def _new_names(self) -> list[str]:
+    def _new_names(self, found: _Found) -> list[str]:
         """Return a provisional name for each resource that is missing to reach that count."""
-        numbers = range(len(self._before) + 1, min(self._count(), _MAX_COUNT) + 1)
+        numbers = range(len(found.descriptions) + 1, min(self._count(), _MAX_COUNT) + 1)
         return list(map(self._provisional_name, numbers)) if self._present else []
 
     def _provisional_name(self, number: int) -> str:
@@ -253,48 +266,50 @@ class CloudCall:
 
     # -- making the call -----------------------------------------------------------------------------------------
 
-    async def _make_call(self, predicted: Finding) -> Finding:
+    async def _make_call(self, predicted: Finding, found: _Found) -> Finding:
         """Make the real call, and return it with what it has done to each resource."""
         table = self._table
-        args = table.selecting(self._args, self._selected)
-        if self._present and 0 < len(self._selected) < self._count():
+        args = table.selecting(self._args, found.told_ids)
+        if self._present and 0 < len(found.told_ids) < self._count():
             # A call that both updates and creates may return only the ids that it was told. So first update the
             # existing resources alone, and let the second call create the rest.
-            await self._send(self._module, {**args, table.count: len(self._selected)}, real=True)
+            await self._send(self._module, {**args, table.count: len(found.told_ids)}, real=True)
         finding = await self._send(self._module, args, real=True)
         if "ansible_job_id" in finding.result:  # an async job, whose outcome is not known yet
             return finding
         may_create = any(resource.change is Change.CREATE for resource in predicted.resources)
-        mappings = await self._resources_after(finding.result, may_create=may_create)
+        mappings = await self._resources_after(finding.result, found, may_create=may_create)
         remaining_ids = [mapping["id"] for mapping in mappings if mapping["after"] is not None]
-        return replace(self._with_resources(finding, mappings), ids=tuple(remaining_ids or self._before))
+        return replace(_with_resources(finding, mappings, found), ids=tuple(remaining_ids or found.descriptions))
 
-    async def _resources_after(self, result: Result, *, may_create: bool) -> list[_ResourceJson]:
+    async def _resources_after(self, result: Result, found: _Found, *, may_create: bool) -> list[_ResourceJson]:
         """Return the resources after the real call's `result`. A new id counts as created only with `may_create`."""
         table = self._table
         changed = result.get("changed")
         failed = result.get("failed")
         returned_ids = texts_at(self._args, table.name) if self._name_is_id else texts_at(result, table.result)
-        ids = list(dict.fromkeys((*self._before, *returned_ids)))
+        ids = list(dict.fromkeys((*found.descriptions, *returned_ids)))
         try:
-            now = await self._read(ids) if changed or failed else self._before
+            now = await self._describe(ids) if changed or failed else found.descriptions
         except _ProbeError:
             now = {}
         if changed and not failed:
             removed_ids = texts_at(result, table.removed) if self._present else ids
-            after = self._states_after_change([cloud_id for cloud_id in ids if cloud_id not in removed_ids], now)
+            after = self._states_after_change([each for each in ids if each not in removed_ids], now, found)
         else:
-            after = {cloud_id: self._state(now.get(cloud_id, old)) for cloud_id, old in self._before.items()}
+            after = {cloud_id: self._state(now.get(cloud_id, old)) for cloud_id, old in found.descriptions.items()}
         mappings = [
-            self._mapping(cloud_id, self._before.get(cloud_id), after.get(cloud_id), now=now.get(cloud_id))
+            self._mapping(cloud_id, found.descriptions.get(cloud_id), after.get(cloud_id), now=now.get(cloud_id))
             for cloud_id in ids
-            if cloud_id in self._before or (may_create and cloud_id in after)
+            if cloud_id in found.descriptions or (may_create and cloud_id in after)
         ]
         if changed and all(mapping["change"] == "none" for mapping in mappings):  # no attribute shows what has changed
             return [mapping | {"change": "update"} for mapping in mappings]
         return mappings
 
-    def _states_after_change(self, ids: Sequence[str], descriptions: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    def _states_after_change(
+        self, ids: Sequence[str], descriptions: Mapping[str, Any], found: _Found
+    ) -> dict[str, dict[str, Any]]:
         """Return the attributes of the resources `ids` after a successful change.
 
         A cloud may take a while to show a change, so a resource without a description is taken to be as declared. That
@@ -304,7 +319,7 @@ class CloudCall:
         for cloud_id in ids:
             if cloud_id in descriptions:
                 states[cloud_id] = self._state(descriptions[cloud_id])
-            elif not self._name_is_id or self._before:
+            elif not self._name_is_id or found.descriptions:
                 states[cloud_id] = self._declared
         return states
 
@@ -342,14 +357,15 @@ class CloudCall:
             "opaque": change in ("create", "remove"),  # it may have further effects, which are unknown
         }
 
-    def _with_resources(self, finding: Finding, mappings: list[_ResourceJson]) -> Finding:
-        """Return `finding` with `mappings` as its resources. An invalid one fails the call."""
-        try:
-            resources = resources_of(mappings)
-        except BadResourceError as error:
-            finding.result.update(failed=True, msg=f"the module reported invalid resources: {error}")
-            return finding
-        return replace(finding, resources=resources, ids=tuple(self._before))
+
+def _with_resources(finding: Finding, mappings: list[_ResourceJson], found: _Found) -> Finding:
+    """Return `finding` with `mappings` as its resources. An invalid one fails the call."""
+    try:
+        resources = resources_of(mappings)
+    except BadResourceError as error:
+        finding.result.update(failed=True, msg=f"the module reported invalid resources: {error}")
+        return finding
+    return replace(finding, resources=resources, ids=tuple(found.descriptions))
 
 
 def _summary(resources: Sequence[Resource]) -> dict[Any, Any]:

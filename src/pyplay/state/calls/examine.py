@@ -351,7 +351,9 @@ class Examiner:
         if self._declaration and self._declaration.place:
             place = self._declaration.place_digest(self._args, cast("TaskRemote", remote).environment)
             resources = tuple(
-                replace(each, kept={**each.kept, "place": place}) if None in (each.before, each.after) else each
+                replace(each, undo_data={**each.undo_data, "place": place})
+                if None in (each.before, each.after)
+                else each
                 for each in resources
             )
         unsure = bool(result.pop(UNSURE, False))

@@ -173,7 +173,7 @@ class Secrecy:
             # A `no_log` task that deletes something may be meant to destroy a secret, so its text is not saved for an
             # undo. An authorized key is saved: it is public, and an undo needs it to end a lockout.
             if resource.change is Change.REMOVE and resource.id.kind != "authorized_key":
-                resource = replace(resource, kept=without_text(resource.kept))
+                resource = replace(resource, undo_data=without_text(resource.undo_data))
         elif reveals_secret([*before.values(), *after.values()]):
             names |= {name for name in (*before, *after) if reveals_secret([before.get(name), after.get(name)])}
         if encrypted:

@@ -56,7 +56,7 @@ def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool,
 
 
 def _last_claim(entry: LedgerEntry) -> Claim:
-    """Return the newest claim on `entry`. The ids of runs sort by time."""
+    """Return the newest claim on `entry`."""
     return max(entry.claims, key=lambda claim: claim.run)
 
 

@@ -156,8 +156,7 @@ class ItemRules:
         if not (self._recorder.is_check_mode and result.get("changed")):  # in check mode, the change has not happened
             self._recorder.tainted = self._must_taint()
             await self._check("postcondition", self_vars)
-        # `taints_if_unfinished` is set if one of the actions has `on_failure: taint`.
-        self._recorder.tainted = self._recorder.taints_if_unfinished
+        self._recorder.tainted = self._recorder.has_tainting_action
         await self._actions.run("after", self_vars)
         self._recorder.tainted = False
 
@@ -165,7 +164,7 @@ class ItemRules:
         """Whether a failure now must taint the item's resources: they are new, or changed with `on_failure: taint`."""
         if self._has_created():
             return True
-        return self._recorder.taints_if_unfinished and any(each.changes for each in self._recorder.resources)
+        return self._recorder.has_tainting_action and any(each.changes for each in self._recorder.resources)
 
     def _has_created(self) -> bool:
         """Whether the item has created a resource that it names, and not just a parent directory, for example."""
@@ -252,7 +251,7 @@ class ItemRules:
         # An item may make several calls. Only the first one that causes an event runs the actions.
         if not self._actions.events and (events := self._events_of(finding, entries)):
             self._actions.events = events
-            self._recorder.taints_if_unfinished = self._actions.may_taint()
+            self._recorder.has_tainting_action = self._actions.may_taint()
             await self._actions.run("before", {})
         return await proceed(call)
 

@@ -61,8 +61,8 @@ async def run_action(
     """Run one action of the item of `recorder`, with the additional `variables`."""
     context = recorder.item.context
     ledger_view = recorder.ledger_view
-    # `records` is false in a plan. A plan removes nothing, so its actions need no guard.
-    if ledger_view is not None and ledger_view.records:
+    # A plan removes nothing, so its actions need no guard.
+    if ledger_view is not None and ledger_view.is_recording:
         context = replace(context, remote=partial(_guarded_remote, context, ledger_view))
     context = replace(context, variables=_WithVariables(context.variables, variables), emit=_drop)
     task = replace(action, when=(Trusted(FIRES), *trigger.condition, *action.when))

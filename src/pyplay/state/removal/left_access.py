@@ -132,8 +132,7 @@ class _AccessSearch:
         """Yield the orphans that stay and grant access, and note their dependents."""
         remover = self._remover
         hosts = remover.project.inventory.hosts
-        # The entries of a `void` scope may describe a different machine.
-        scopes = set(remover.ledger.scopes(self._basis.stack)).difference(self._basis.void)
+        scopes = set(remover.ledger.scopes(self._basis.stack)).difference(self._basis.suspect_machines)
         covered = sorted(scope for scope in scopes if scope not in hosts or remover.hosts.covers_host(scope))
         for scope, view in each_scope(remover.ledger, covered, Entries.WITHOUT_MEMBERS):
             entries = view.entries_without_members(scope)

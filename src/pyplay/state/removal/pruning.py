@@ -32,9 +32,9 @@ from pyplay.state.removal.common.dispositions import describe, unless_superseded
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import in_order
 from pyplay.state.removal.common.suggested_commands import suspects_note, undo_command
+from pyplay.state.removal.execute.handler_variables import registered_variables
 from pyplay.state.removal.execute.in_batches import in_batches
 from pyplay.state.removal.execute.notified_handlers import pending_of
-from pyplay.state.removal.execute.partial_runs import registered_variables
 from pyplay.state.removal.execute.removal_handlers import RemovalHandlers
 from pyplay.state.removal.execute.removal_work import RemovalWork
 from pyplay.state.removal.orphans.memberships import is_still_revoked

@@ -172,7 +172,7 @@ class UndoOperation:
         self._handlers.manually_reverted = manually_reverted
         self._find_loaded_tasks()
         self._add_loads_of_earlier_tasks()
-        self._handlers.runs.undone = self._claims
+        self._handlers.variables.count_as_changed(self._claims)
         pending = self._handlers.pending_for(self._claims)
         self._pending = sorted({task.host for task in pending})  # the hosts that have pending handlers
         self._has_batches = True  # `_rollouts` clears it if neither the ledger nor the playbook has the run's batches

@@ -17,7 +17,7 @@ from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.options import Options, text
 from pyplay.tasks.actions.tables import with_module_options
 
-TRAITS = {"writes_here": True, "makes": (), "reads": True, "touches": {"reads": ("src",)}}
+TRAITS = {"writes_on_controller": True, "makes": (), "reads": True, "touches": {"reads": ("src",)}}
 OPTIONS = {
     "extends": "fetch",
     "options": {},

@@ -37,7 +37,7 @@ lazy from pyplay.transport.connection.containers.connection import command_prefi
 TRAITS = {
     "collection": "ansible.posix",
     "sends_files": True,
-    "writes_here": True,
+    "writes_on_controller": True,
     "touches": {"writes": ("dest",), "reads": ("src",)},
 }
 

@@ -11,7 +11,7 @@ FILE = {"type": "file", "content": "a"}
 
 
 def removed(kind, before, **kept):
-    return Resource(id=ResourceId(kind, "/x"), change=Change.REMOVE, before=before, kept=kept)
+    return Resource(id=ResourceId(kind, "/x"), change=Change.REMOVE, before=before, undo_data=kept)
 
 
 @pytest.mark.parametrize(

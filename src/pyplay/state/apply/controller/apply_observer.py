@@ -108,8 +108,12 @@ class ApplyObserver(Observer):
         traits = traits_of(task.resolved_action)
         address = stable_address(task.address)
         steps = [step for step in self._approvals.host(host).steps if stable_address(step.address) == address]
-        # `writes_here` means that the action creates files on the controller, as `fetch` does.
-        if traits.is_third_party or traits.writes_here or task.lifecycle or any(step.replacement for step in steps):
+        if (
+            traits.is_third_party
+            or traits.writes_on_controller
+            or task.lifecycle
+            or any(step.replacement for step in steps)
+        ):
             return False  # the task can act outside its own calls to the host
         if (host, task.id) in self._unsent:
             return True
@@ -431,8 +435,8 @@ def _only_reads(task: Task) -> bool:
     if traits.runs_command:
         # With `check_mode: false` as well, the author has said that the command is safe even under `--check`.
         return task.check_mode is False and task.changed_when == (False,)
-    writes_on_controller = traits.reads and traits.writes_here  # as `fetch` does
-    return traits.waits or not (traits.may_manage or writes_on_controller)
+    fetches = traits.reads and traits.writes_on_controller
+    return traits.waits or not (traits.may_manage or fetches)
 
 
 def _may_have_acted(task: Task, result: TaskResult) -> bool:

@@ -69,7 +69,7 @@ class ChangedVariables:
     def task_acted(self, task: Task, result: TaskResult) -> None:
         """Note that `task` may have changed something. If that is on the controller, `update` checks the files."""
         action = traits_of(task.resolved_action)
-        if action.writes_here or any((step.scope or result.host) == CONTROLLER for step in steps_of(result)):
+        if action.writes_on_controller or any((step.scope or result.host) == CONTROLLER for step in steps_of(result)):
             self._must_check_files = self._may_have_written = True
 
     def refresh_began(self) -> None:

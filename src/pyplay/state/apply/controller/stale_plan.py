@@ -208,8 +208,11 @@ def _replaced_machines(basis: Basis, ledger: Ledger) -> Iterator[str]:
     """Yield a message for each name that the ledger has given to another machine since the plan was made."""
     recorded = MACHINE.read_all(ledger)
     for name, planned in basis.machines.items():
-        # `void` names the machines that the plan already suspected of being others than the ledger describes.
-        if name != CONTROLLER and name not in basis.void and machines.is_other_machine(recorded.get(name), planned):
+        if (
+            name != CONTROLLER
+            and name not in basis.suspect_machines
+            and machines.is_other_machine(recorded.get(name), planned)
+        ):
             yield f"{name} now refers to a different machine than in the plan"
 
 

@@ -209,12 +209,11 @@ class TaskWatch:
                 may_show_text=(is_public_text or is_access_rule) and shows_diff,
                 has_secret_name=shown_path != path or holds_secret(path, secrets),
             )
-            # `kept` is the undo data. None is saved if the task has changed the account or package database, since no
-            # undo restores the files of such a task.
-            kept = resource.kept if is_whole_effect or not self._database else UndoData()
+            # No undo restores the files of a task that has changed the account or package database.
+            undo_data = resource.undo_data if is_whole_effect or not self._database else UndoData()
             if item.outcome.private:
-                kept = without_text(kept)
-            marked = replace(resource, secret=secret, kept=kept)
+                undo_data = without_text(undo_data)
+            marked = replace(resource, secret=secret, undo_data=undo_data)
             yield Report(key=Key(machine, "path", path), claim=claim, resource=marked, observation=observation)
 
 
@@ -260,7 +259,7 @@ def _shown(all_seen: Iterable[_ItemFiles], *, is_secret: bool) -> Iterator[FileC
 
 def _has_unread_content(resource: Resource) -> bool:
     """Whether the file may have changed although its attributes are equal, because its content was not read."""
-    return resource.before == resource.after and resource.kept.get("content") is False
+    return resource.before == resource.after and resource.undo_data.get("content") is False
 
 
 def _detail(before: Attributes | None, after: Attributes | None) -> str:

@@ -148,8 +148,7 @@ class AppliedItem:
             return True  # the plan itself was allowed to run it
         if self._device.has_failed_probe:  # so the real call to the network device was never made
             return True
-        # `writes_here` means that the action creates files on the controller, as `fetch` does.
-        if action_traits.writes_here or item.context.names.action_plugin(item.task) is not None:
+        if action_traits.writes_on_controller or item.context.names.action_plugin(item.task) is not None:
             return False  # it can act without a call to the host
         if all(status.state is CallState.NOT_STARTED for status in item.sent):
             return True  # as after a wrong password for the vault, the login or become

@@ -115,7 +115,7 @@ class AppliedTask(TaskHooks):
         """Return a context that notices if the task reads a rewritten file, or a lookup with a new result."""
         options = self._checks.options
         return self._checks.exemption.watching_sources(
-            strict=options.strict, writes_here=bool(options.task_log), may_lack_files=options.may_lack_files
+            strict=options.strict, writes_on_controller=bool(options.task_log), may_lack_files=options.may_lack_files
         )
 
     # -- 1. before it runs ---------------------------------------------------------------------------------------

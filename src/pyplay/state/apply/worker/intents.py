@@ -149,8 +149,7 @@ def _announce(ledger_view: LedgerView, recorder: ItemRecorder, step: Step) -> Aw
     Raises LedgerError.
     """
     host = str.__str__(recorder.item.host)
-    # `taints_if_unfinished` is set if an `after_*` action of the task has `on_failure: taint`.
-    step = replace(step, ending=replace(step.ending, tainted=recorder.taints_if_unfinished))
+    step = replace(step, ending=replace(step.ending, tainted=recorder.has_tainting_action))
     ledger = ledger_view.ledger
     machine = step.scope or host
 

@@ -27,7 +27,7 @@ async def logged_action(log: str, recorder: ItemRecorder, proceed: RunAction, ca
     action = traits_of(call.task.resolved_action)
     is_plugin = item.context.names.action_plugin(call.task) is not None
     may_write = action.runs_command or (action.may_manage and not (action.waits or action.reads))
-    always_writes_on_controller = is_plugin or (action.writes_here and not action.statement)
+    always_writes_on_controller = is_plugin or (action.writes_on_controller and not action.statement)
     if not (always_writes_on_controller or (may_write and recorder.machine() == CONTROLLER)):
         return await proceed(call)
     is_command = action.runs_command or action.is_third_party or is_plugin

@@ -70,17 +70,17 @@ class PlanExemption:
         return watched(base, self._note_read)
 
     @contextmanager
-    def watching_sources(self, *, strict: bool, writes_here: bool, may_lack_files: bool) -> Generator[None]:
+    def watching_sources(self, *, strict: bool, writes_on_controller: bool, may_lack_files: bool) -> Generator[None]:
         """Notice if the block finds other files or results than the plan has assumed.
 
-        Files are watched only if the apply `writes_here`, on the controller, or if its snapshot `may_lack_files`. Under
+        Files are watched only if the apply `writes_on_controller`, or if its snapshot `may_lack_files`. Under
         `--strict`, a rewritten file grants no exemption.
         """
         before = _WATCHING.get()
         _WATCHING.set(self)
-        listener = partial(self._note_path, may_grant=writes_here and not strict)
+        listener = partial(self._note_path, may_grant=writes_on_controller and not strict)
         try:
-            with inputs.watching_paths(listener if writes_here or may_lack_files else None):
+            with inputs.watching_paths(listener if writes_on_controller or may_lack_files else None):
                 yield
         finally:
             _WATCHING.set(before)

@@ -17,6 +17,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pyplay.base.dataclass import replace
+from pyplay.base.state import is_before
 from pyplay.ledger.claims import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.codec import portable_arguments
 from pyplay.ledger.drift import cause_of, is_put_back
@@ -210,7 +211,7 @@ def changes_by_others(plan: Plan, ledger: Ledger, run: str, reported: Container[
         for key in dict.fromkeys(_keys(plan, scope, hosts)):
             entry = entries.get(key)
             is_own_write = key in reported or (entry is not None and entry.run == run)
-            if entry is not None and entry.run > run:  # the names of runs sort by time
+            if entry is not None and is_before(run, entry.run):
                 yield f"{entry.shown} was changed by run {entry.run}"
             elif not is_own_write and key.id in changing and _version(entries, key) != changing[key.id]:
                 yield f"a {kind_name(*key.id)} on {scope} was updated in the ledger"

@@ -123,8 +123,10 @@ PARTS: Mapping[type, Mapping[str, type]] = {
 """The fields that only group other fields. Plan files store their members as fields of the record itself."""
 
 STORED_FIELD_NAMES: Mapping[type, Mapping[str, str]] = {
+    Basis: {"suspect_machines": "void"},
     Plan: {"pending_handlers": "owed", "pending_work": "debts"},
-    Removal: {"disposition": "fate", "new_claim": "heir", "preserved": "neighbours"},
+    Removal: {"disposition": "fate", "new_claim": "heir", "preserved": "neighbours", "undo_digests": "kept"},
+    Resource: {"undo_data": "kept"},
     ShownValues: {"arguments": "shown_arguments", "keywords": "shown_keywords"},
     Step: {"irreversible": "lasting", "may_write": "unseen"},
 }

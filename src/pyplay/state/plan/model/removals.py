@@ -129,7 +129,7 @@ class Removal:
         found: For a file, its content and who could read it before the first change that is reverted. Only that
             content may get more readers than the file has now.
         unpacked: For a path that a newer archive has overwritten, its content according to that archive's manifest.
-        kept: The digests under which the ledger stores the undo data, oldest first.
+        undo_digests: The digests under which the ledger stores the undo data, oldest first.
         new_claim: If the resource is kept because another one needs it, the new claim that ties it to that one.
             A directory is thus kept for a managed file in it, and is removed with that file.
         preserved: The resources that must be preserved: other parts of the same file, services that this
@@ -158,7 +158,7 @@ class Removal:
     former: Attributes | None = None
     found: Attributes | None = None
     unpacked: str = ""
-    kept: tuple[str, ...] = ()
+    undo_digests: tuple[str, ...] = ()
     new_claim: Claim | None = None
     preserved: Preserved = NOTHING_PRESERVED
     with_data: bool = False

@@ -9,11 +9,11 @@ lazy from pyplay.state.plan.model.steps import Plan, Step
 def why_irreversible(resource: Resource) -> str:
     """Return what `pyplay undo` could not restore after a task has changed `resource`, or ""."""
     kind = kind_of(resource.id.kind)
-    if loss := resource.kept.get("loss"):
+    if loss := resource.undo_data.get("loss"):
         return str(loss)
-    if resource.kept.get("unavailable"):
+    if resource.undo_data.get("unavailable"):
         return "the installed version is not in any repository"
-    if resource.change is Change.UPDATE and (kind.saves_nothing or resource.kept.get("recursive")):
+    if resource.change is Change.UPDATE and (kind.saves_nothing or resource.undo_data.get("recursive")):
         return "changes to existing files are not backed up, including later tasks' edits to them"
     can_be_restored = kind.is_part or kind.returns_with is not None or "version" in (resource.before or ())
     is_in_file = resource.id.file in resource.writes
@@ -27,7 +27,7 @@ def is_saved(path: Resource) -> bool:
     path_type = (path.before or {}).get("type")
     if path_type == "link":
         return True
-    return bool(path.kept.get("content" if path_type == "file" else "directory"))
+    return bool(path.undo_data.get("content" if path_type == "file" else "directory"))
 
 
 def tasks_with_undo(plan: Plan) -> set[tuple[str, str]]:
@@ -44,10 +44,10 @@ def _has_undo(step: Step) -> bool:
 
 
 def _loses_something(resource: Resource) -> bool:
-    if "loss" in resource.kept:
+    if "loss" in resource.undo_data:
         return True
     if resource.before is None:
         return False
-    if resource.id.kind == "path" and (resource.change is Change.REMOVE or "content" in resource.kept):
+    if resource.id.kind == "path" and (resource.change is Change.REMOVE or "content" in resource.undo_data):
         return not is_saved(resource)
     return bool(why_irreversible(resource))

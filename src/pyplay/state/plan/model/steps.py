@@ -443,7 +443,7 @@ class Basis:
         stack: The stack that was planned.
         versions: The versions of the relevant entries, by machine or endpoint.
         machines: The machine identity of each machine that the plan connected to; see `pyplay.ledger.machines`.
-        void: The scopes whose entries may describe a different machine. `--prune` removes nothing from them.
+        suspect_machines: The scopes whose entries may describe another machine. `--prune` removes nothing from them.
         project: The project that the apply records as a user of `stack`; see `pyplay.ledger.projects`.
         sources: The inventory sources that were read; see `recording.controller.sources`. None if not recorded.
         serial: The number of writes that the ledger had had when planning began.
@@ -455,7 +455,7 @@ class Basis:
     stack: str
     versions: Mapping[str, Versions]
     machines: Mapping[str, Mapping[str, Any]]
-    void: tuple[str, ...] = ()
+    suspect_machines: tuple[str, ...] = ()
     project: str = ""
     sources: tuple[str, ...] | None = None
     serial: int = 0

@@ -41,7 +41,7 @@ def is_read(task: Task) -> bool:
     """Whether `task` only reads. By convention, that includes all modules whose names end in `_info` or `_facts`."""
     traits = traits_of(task.resolved_action)
     if traits.reads:
-        return not traits.writes_here  # `fetch` reads on the host, but writes on the controller
+        return not traits.writes_on_controller  # as `fetch` does
     return traits.gathers_facts or traits.name == "ping" or task.resolved_action.endswith(("_info", "_facts"))
 
 

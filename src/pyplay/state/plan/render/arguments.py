@@ -124,8 +124,8 @@ class ShownArguments:
         """Whether the step may change something, and a reviewer needs its arguments to see what."""
         step = self._step
         traits = self._traits
-        # `regroups` is true of `add_host` and `group_by`, and `statement` of includes and the like.
-        may_change = (traits.contacts_host or traits.regroups) and not (traits.reads or traits.statement)
+        # `statement` is true of includes and the like.
+        may_change = (traits.contacts_host or traits.changes_inventory) and not (traits.reads or traits.statement)
         changes_nothing = step.verdict is Verdict.NONE and (step.settled or step.is_expected_idle)
         if not may_change or changes_nothing or step.verdict in (Verdict.READ, Verdict.FAILURE):
             return False

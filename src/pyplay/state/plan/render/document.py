@@ -371,14 +371,15 @@ def _resource(
         "implied": resource.implied,
         "attributes": [],
     }
-    # `kept` is the undo data. Its key "loss" says what no undo can restore.
-    loses_content = has_ledger and resource.kept.get("content") is False  # the old content cannot be saved for undo
+    loses_content = (
+        has_ledger and resource.undo_data.get("content") is False
+    )  # the old content cannot be saved for undo
     exists_now = resource.before is not None  # nothing is lost with what an earlier step creates
     if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         described["loss"] = _loss(resource, has_ledger=has_ledger)
-        if described["loss"]["undoable"] and resource.kept.get("loss"):
-            described["irreversible"] = resource.kept["loss"]
-    elif (exists_now or "loss" in resource.kept) and has_ledger and (reason := why_irreversible(resource)):
+        if described["loss"]["undoable"] and resource.undo_data.get("loss"):
+            described["irreversible"] = resource.undo_data["loss"]
+    elif (exists_now or "loss" in resource.undo_data) and has_ledger and (reason := why_irreversible(resource)):
         described["irreversible"] = reason
     elif has_ledger and lacks_undo and resource.changes:
         described["irreversible"] = NO_UNDO_SUPPORT

@@ -269,5 +269,5 @@ def _may_write_to_controller(step: Step) -> bool:
         return True
     traits = traits_of(step.action)
     is_third_party = not traits.name
-    # An include (a `statement`) has `writes_here` only on behalf of its tasks, which have steps of their own.
-    return step.scope == CONTROLLER or is_third_party or (traits.writes_here and not traits.statement)
+    # An include (a `statement`) has `writes_on_controller` only on behalf of its tasks, which have steps of their own.
+    return step.scope == CONTROLLER or is_third_party or (traits.writes_on_controller and not traits.statement)

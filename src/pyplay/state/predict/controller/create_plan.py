@@ -210,7 +210,7 @@ class _LedgerPlanning:
         self._console = console
         self._ledger = ledger
         self._stack = stack_of(project)
-        self._view = LedgerView(ledger, self._stack, records=False, trusts=project.request.no_refresh)
+        self._view = LedgerView(ledger, self._stack, is_recording=False, replaces_probes=project.request.no_refresh)
         self._view.holding = holding
         requested = project.request.skip_unchanged
         skips_unchanged = project.settings.skip_unchanged if requested is None else requested
@@ -238,9 +238,9 @@ class _LedgerPlanning:
         plan, standing = self._probe_hosts(playbooks, applied, trace)
 
         contacted = self._machines.machines
-        replaced, void = self._replaced_machines()
+        replaced, suspect_machines = self._replaced_machines()
         # On these machines, no step is *standing*: the last apply says nothing about what is routine there.
-        not_comparable = applied.rebuilt_hosts(contacted).union(void, standing.reversals.broken_hosts())
+        not_comparable = applied.rebuilt_hosts(contacted).union(suspect_machines, standing.reversals.broken_hosts())
         plan = without_standing(plan, not_comparable)
         plan = self._compared_with_last_apply(plan, standing.guards)
         plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=project.request.only_shown)
@@ -256,7 +256,7 @@ class _LedgerPlanning:
             project=owner,
             versions=versions,
             machines=contacted,
-            void=void,
+            suspect_machines=suspect_machines,
             sources=sources_of(project),
             serial=serial,
             checkout=checkout,
@@ -335,7 +335,7 @@ class _LedgerPlanning:
         """Plan the stored revision `name` on `hosts`. Return the summary of that plan, or None if there is none."""
 
         def make_plan(project: Project, console: Console, ledger: Ledger) -> Any:
-            tracker = MachineTracker(LedgerView(ledger, self._stack, records=False), project.reads)
+            tracker = MachineTracker(LedgerView(ledger, self._stack, is_recording=False), project.reads)
             trace, outside_calls = Trace(project), OutsideCalls(self._outside_calls.results)
             plan = _run_planning(
                 project, console, project.playbooks, tracker, {}, trace=trace, outside_calls=outside_calls
@@ -352,7 +352,7 @@ class _LedgerPlanning:
     def _replaced_machines(self) -> tuple[set[str], tuple[str, ...]]:
         """Return the hosts that are certainly another machine than the ledger describes, and all that may be.
 
-        `--prune` removes nothing from the latter, which the plan stores as `Basis.void`. This also warns of them.
+        This also warns of the latter, from which `--prune` removes nothing.
         """
         contacted, recorded = self._machines.machines, MACHINE.read_all(self._ledger)
         replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}

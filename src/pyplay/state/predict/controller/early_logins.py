@@ -76,7 +76,7 @@ def _is_the_same_for_later_hosts(context: RunContext, task: Task) -> bool:
 
 
 def _may_set_variables_of_others(task: Task) -> bool:
-    return bool(task.delegate_facts) or traits_of(task.resolved_action).regroups or refreshes_inventory(task)
+    return bool(task.delegate_facts) or traits_of(task.resolved_action).changes_inventory or refreshes_inventory(task)
 
 
 def _first_task_on_host(iterator: PlayIterator, host: str) -> Task | None:

@@ -240,8 +240,7 @@ class Planner(Observer):
         uncertainty = _uncertainty_of(result)
         if uncertainty is not None and result.includes:
             self._uncertainties.add_include(host, state, replace(uncertainty, expected=_expects_include(result)))
-        # `regroups` is true of `add_host` and `group_by`.
-        if uncertainty is not None and traits_of(task.resolved_action).regroups:
+        if uncertainty is not None and traits_of(task.resolved_action).changes_inventory:
             self._unknown_inventory = f"the hosts and groups that '{task.label}' adds"
 
     def _note_title(self, task: Task, result: TaskResult) -> None:

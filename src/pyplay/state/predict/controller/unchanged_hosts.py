@@ -36,8 +36,7 @@ def without_unchanged(
     if plan.undecided_plays:  # any host may get further tasks
         return plan
     planned = {name for name, _ in planned_hosts(plan)}
-    # The hosts without work. `void` are those that may be another machine than the ledger describes.
-    candidates = planned.difference(basis.void, plan.unreached, _hosts_with_work(plan))
+    candidates = planned.difference(basis.suspect_machines, plan.unreached, _hosts_with_work(plan))
     # Why a candidate must run all the same. Each check looks only at the hosts that have no reason yet.
     not_applied = candidates - _applied_hosts(project, ledger, basis.stack)
     reasons = dict.fromkeys(not_applied, "the last run was no successful apply")
@@ -55,7 +54,7 @@ def without_unchanged(
 
 def _applied_hosts(project: Project, ledger: Ledger, stack: str) -> set[str]:
     """Return the hosts whose last apply has succeeded, and is the last run of the stack there."""
-    completed: dict[str, str] = {}  # by host, the name of that apply, or "". Names sort by time.
+    completed: dict[str, str] = {}  # by host, the name of that apply, or ""
     for run in runs_by_stack(ledger).get(stack, ()):
         # An apply records its outcome as `succeeded`, or as its `incomplete` hosts. That of a playset records neither.
         has_outcome = run.operation == "apply" and run.ended and (run.succeeded or run.incomplete)

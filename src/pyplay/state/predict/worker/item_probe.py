@@ -193,7 +193,7 @@ class ItemProbe:
         """Return a call's resources as the last run has recorded them, if `--no-refresh` allows skipping the call."""
         ledger_view = self.recorder.ledger_view
         # `trusts` is true under `--no-refresh`.
-        if ledger_view is None or not ledger_view.trusts or uses_result(self._item.task):
+        if ledger_view is None or not ledger_view.replaces_probes or uses_result(self._item.task):
             return ()
         always_acts = args.get("state") in ("restarted", "reloaded", "touch")
         has_unknown_blob = call_options.get("blobs") and "checksum" not in args  # content that `args` do not identify

@@ -48,7 +48,7 @@ from pyplay.state.predict.worker.probes import Classification, classify
 from pyplay.state.predict.worker.shown_arguments import with_shown_arguments
 from pyplay.state.predict.worker.signatures import signature_of
 from pyplay.state.predict.worker.undecided_step import leave_undecided, undecided_step
-from pyplay.state.predict.worker.variable_files import add_command
+from pyplay.state.predict.worker.variable_files import VariableFiles
 from pyplay.state.recording.worker.attachments import Signature
 from pyplay.state.recording.worker.item_recorder import contacts_host, replay_key_name
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
@@ -107,7 +107,7 @@ class PlannedItem:
     def run(self) -> Awaitable[ItemOutcome]:
         """Plan the item, and return its outcome with its step attached."""
         ledger_view = self._recorder.ledger_view
-        trusts_ledger = ledger_view and ledger_view.trusts  # under `--no-refresh`, the ledger's records replace probes
+        trusts_ledger = ledger_view and ledger_view.replaces_probes
         parts = ItemParts(
             conditions=self._conditions,
             around_item=(self._decide,),
@@ -166,7 +166,8 @@ class PlannedItem:
             self._add_listed_work(step)
         is_command = step is not None and not step.is_idle and traits_of(step.action).runs_command
         if is_command and self._probe.machine() == CONTROLLER:  # it may rewrite a file of variables that it names
-            add_command(self._probe.forecasts, self._item.task.label, self._item.arguments or self._item.task.args)
+            task = self._item.task
+            VariableFiles(self._probe.forecasts).add_command(task.label, self._item.arguments or task.args)
         if draft.step is not None:
             draft.step = await with_revoked_access(draft.step, self._probe)
             draft.step = with_shown_arguments(draft.step, self._item)

@@ -11,7 +11,7 @@ import re
 from collections.abc import Collection, Iterator
 
 from pyplay.base.source.shapes import is_list, is_map
-from pyplay.state.plan.model.forecast import Effect
+from pyplay.state.predict.worker.noted_texts import NotedTexts
 lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 # A command that removes a line, alone or as the text of an XML element. The group is `vlan 20` for `no vlan 20`.
@@ -26,19 +26,16 @@ class RemovedLines:
     """The lines that the tasks planned so far remove from `device`. `forecasts` shares them with the other workers."""
 
     def __init__(self, forecasts: ForecastLog, device: str) -> None:
-        self._forecasts = forecasts
-        # The names of three forecasts. Each is used only for its `marks`, which map a text to the task that noted it.
-        self._removed = f"removals of {device}"  # the lines that tasks remove
-        self._set = f"lines of {device}"  # all lines that they send
-        self._switched = f"ports of {device}"  # the ports that they shut or enable
+        self._removed = NotedTexts(forecasts, f"removed lines of {device}")
+        self._sent = NotedTexts(forecasts, f"sent lines of {device}")
+        self._switched = NotedTexts(forecasts, f"shut or enabled ports of {device}")
 
     def add(self, task: str, commands: object) -> None:
         """Note what `task` removes with `commands`, or with its arguments in their place."""
         lines = _lines(commands)
-        removed = [removal for line in sorted(lines) for removal in _REMOVAL.findall(line)]
-        for name, marks in ((self._removed, removed), (self._set, lines), (self._switched, _switched_ports(lines))):
-            if marks:
-                self._forecasts.add(name, Effect(task=task, marks=tuple(marks)))
+        self._removed.add(task, (removal for line in sorted(lines) for removal in _REMOVAL.findall(line)))
+        self._sent.add(task, lines)
+        self._switched.add(task, _switched_ports(lines))
 
     def remover_of(self, arguments: object, commands: object) -> str:
         """Return an earlier task that undoes something which `arguments` declare, or "".
@@ -47,16 +44,15 @@ class RemovedLines:
         remove a declared line, set a line that the arguments negate, or shut or enable the same port.
         """
         lines = _lines(arguments)
-        forecast = self._forecasts.forecast
         declared = {line.removeprefix("set ") for line in lines}
-        for line, task in forecast(self._removed).marks.items():
+        for line, task in self._removed.tasks_by_text.items():
             if _is_declared(line, declared):
                 return task
         # A `no …` that is not among the commands has nothing to remove now, but an earlier task may set that line.
         negated = sorted(line.removeprefix("no ") for line in lines - _lines(commands) if line.startswith("no "))
-        if setter := forecast(self._set).task_with_mark(*negated):
+        if setter := self._sent.task_with(*negated):
             return setter
-        return forecast(self._switched).task_with_mark(*_switched_ports(lines))
+        return self._switched.task_with(*_switched_ports(lines))
 
 
 def _lines(value: object) -> set[str]:

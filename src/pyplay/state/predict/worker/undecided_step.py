@@ -57,7 +57,7 @@ def leave_undecided(
         variables = [name for name in task.args if name != "cacheable"]
     # An include that is not loaded, or variables whose names are unknown, may change any later task.
     open_ended = variables is None and (action.is_include_or_meta or action.is_set_fact or action.is_include_vars)
-    affects_later_tasks = open_ended or action.regroups  # `add_host` and `group_by` change the inventory
+    affects_later_tasks = open_ended or action.changes_inventory
     # `harmless`: the step counts as no change, whether or not it runs.
     harmless = not affects_later_tasks and (not contacts_host(task) or draft.is_harmless(args))
     # During an apply, a `harmless` task may only read from a network device. So a task that may configure the device
@@ -97,7 +97,7 @@ def _tell_later_tasks(
 ) -> None:
     """Add to the forecast the worst that the undecided item may do."""
     action = traits_of(draft.item.task.resolved_action)
-    if action.regroups:
+    if action.changes_inventory:
         draft.effects.mark(CONTROLLER, REGROUPS)
     elif action.gathers_facts or action.is_third_party:  # either may return any fact
         draft.mark_variables(NEW_FACTS)

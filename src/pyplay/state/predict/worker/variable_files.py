@@ -17,18 +17,13 @@ from pyplay.language.playbook.vars_files import choices
 from pyplay.language.templating.scope import Scope, unwrapped
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.language.variables.scope import VariableScope
-from pyplay.state.plan.model.forecast import Effect, first_cause
+from pyplay.state.plan.model.forecast import first_cause
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.predict.worker.controller_files import ControllerFiles
+from pyplay.state.predict.worker.noted_texts import NotedTexts
 lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 
 _DIRECTORIES = ("group_vars", "host_vars")
-_WORDS = "words of commands on the controller"  # the name of a forecast that has them as its marks
-
-
-def add_command(forecasts: ForecastLog, task: str, args: ModuleOptions) -> None:
-    """Note which files the command of `task` may name. It runs on the controller."""
-    forecasts.add(_WORDS, Effect(task=task, marks=tuple(re.findall(r"[\w.-]+", str(to_stored(args))))))
 
 
 class VariableFiles:
@@ -36,17 +31,21 @@ class VariableFiles:
 
     def __init__(self, forecasts: ForecastLog) -> None:
         self._files = ControllerFiles(forecasts)
-        self._words = forecasts.forecast(_WORDS)
+        self._command_words = NotedTexts(forecasts, "words of commands on the controller")
+
+    def add_command(self, task: str, args: ModuleOptions) -> None:
+        """Note the words of a command that `task` runs on the controller. Each may be the name of a file."""
+        self._command_words.add(task, re.findall(r"[\w.-]+", str(to_stored(args))))
 
     def writer(self, play: Play) -> str:
         """Return a task that may write a file from which the hosts of `play` get variables, or ""."""
         listed = self._files.listed_paths
-        if not (listed or self._words.marks):
+        if not (listed or self._command_words.tasks_by_text):
             return ""
         file_names = (posixpath.basename(str(name)) for each in play.vars_files for name in choices(each))
         names = {*_DIRECTORIES, *file_names}
         writers = (task for path, task in listed.items() if not names.isdisjoint(path.split("/")))
-        return first_cause(writers) or self._words.task_with_mark(*sorted(names))
+        return first_cause(writers) or self._command_words.task_with(*sorted(names))
 
     def command_naming(self, scope: Scope, name: str) -> str:
         """Return a command that names the file of the variable `name`, or "".
@@ -63,4 +62,4 @@ class VariableFiles:
             return ""
         if task := self._files.listed_writer_of([path]):
             Unknown(f"the variables that '{task}' writes").refuse()
-        return self._words.task_with_mark(posixpath.basename(path), *directories)
+        return self._command_words.task_with(posixpath.basename(path), *directories)

@@ -35,7 +35,7 @@ class CommandFiles:
 
         steps = dropwhile(is_no_command, self._plan.hosts.get(host, HostPlan()).steps)
         resources = (resource for step in steps for resource in step.resources)
-        return {each.id: each for each in resources if each.before is None or "found" in each.kept}
+        return {each.id: each for each in resources if each.before is None or "found" in each.undo_data}
 
     def _first_observations(self, host: str) -> dict[Key, Resource]:
         """Return each resource as the first step that names it found it."""
@@ -54,13 +54,18 @@ class CommandFiles:
     def revised(self, host: str, report: Report) -> Report:
         """Return `report` with its file as the plan has found it. Note a path that the plan has found missing."""
         if self._is_interim(host, report):
-            report = replace(report, resource=replace(report.resource, kept={**report.resource.kept, "interim": True}))
+            report = replace(
+                report, resource=replace(report.resource, undo_data={**report.resource.undo_data, "interim": True})
+            )
         resource = report.resource
         planned = self._planned(host).get(report.key.id) if resource.changes else None
         if planned is None:
             return report
-        if "found" in planned.kept:
-            return replace(report, resource=replace(resource, kept={**resource.kept, "found": planned.kept["found"]}))
+        if "found" in planned.undo_data:
+            return replace(
+                report,
+                resource=replace(resource, undo_data={**resource.undo_data, "found": planned.undo_data["found"]}),
+            )
         if report.key.kind == "path" and resource.before:
             self._changes.created[report.key.scope].append(report.key.identity)
         return report

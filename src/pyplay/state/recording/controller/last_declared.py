@@ -13,6 +13,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from itertools import takewhile
 
+from pyplay.base.state import is_before
 from pyplay.ledger.kinds.last_declared import LAST_DECLARED, DeclaringRun, HostRuns
 from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import Claim, Document, LedgerEntry
@@ -95,7 +96,7 @@ def _is_superseded(ledger: Ledger, entry: LedgerEntry) -> bool:
     has_successor = False
     for other in ledger.entries(entry.key.scope).values():
         may_overwrite = kind.is_part or other.key.kind == entry.key.kind
-        if may_overwrite and other.key.id.file == entry.key.id.file and other.run > entry.run:
+        if may_overwrite and other.key.id.file == entry.key.id.file and is_before(entry.run, other.run):
             has_successor = True
             if other.key.kind == entry.key.kind:
                 successors.update(claim.claimant for claim in other.claims if not claim.implied)

@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from pyplay.base.state import is_before
 from pyplay.language.playbook.action_table import DATA
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.kinds.moves import moves_since
@@ -176,7 +177,9 @@ def _chains(
     chains: dict[Key, list[ChangeRecord]] = {}
     for change in changes:
         key = change.entry.key
-        is_undone = key in entries and entries[key].run < change.entry.run  # an undo has restored an older entry
+        is_undone = key in entries and is_before(
+            entries[key].run, change.entry.run
+        )  # an undo has restored an older entry
         if is_undone:
             continue
         chain = chains.setdefault(key, [])
@@ -187,8 +190,8 @@ def _chains(
 
 
 def _is_by_other_run(entry: LedgerEntry, earlier: ChangeRecord, runs: Collection[str]) -> bool:
-    """Whether a run that is not among `runs` has changed `entry` after the change `earlier`. Names sort by time."""
-    return entry.run > earlier.entry.run and entry.run not in runs
+    """Whether a run that is not among `runs` has changed `entry` after the change `earlier`."""
+    return is_before(earlier.entry.run, entry.run) and entry.run not in runs
 
 
 def _without_net_change(changes: Sequence[ChangeRecord]) -> set[Key]:

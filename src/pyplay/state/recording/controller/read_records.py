@@ -166,8 +166,8 @@ class Renewals:
         """Collect the reads and claims of `result`."""
         reads = reads_of(result)
         notes = notes_of(result)
-        # What such a task reads may decide for any host. One that `regroups`, such as `add_host`, changes the groups.
-        affects_others = task.run_once or task.delegate_facts or traits_of(task.resolved_action).regroups
+        # What such a task reads may decide for any host.
+        affects_others = task.run_once or task.delegate_facts or traits_of(task.resolved_action).changes_inventory
         host = _ALL_HOSTS if affects_others else result.host
         self._reads[host].add(self._distinct.setdefault(reads, reads))
         if notes is None:
@@ -186,7 +186,7 @@ class Renewals:
         shared = _SharedDocuments(self._ledger)
         tasks = self._project.loader.tasks.values()
         tasks_name = shared.add(TASKS, sorted(set(map(task_digest, tasks))))
-        regrouped = any(traits_of(task.resolved_action).regroups for task in tasks)
+        regrouped = any(traits_of(task.resolved_action).changes_inventory for task in tasks)
         checkout = self._checkout._replace(root="")
 
         # Most hosts have read the same, so each distinct document is made only once.

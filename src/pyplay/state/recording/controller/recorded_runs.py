@@ -76,7 +76,7 @@ class Recording:
         self.planned_serial = basis.serial if basis else 0  # the ledger's count of writes when the plan was made
         self._checkout = basis.checkout if basis and basis.checkout else git_of(project).checkout()
         self.recorder = LedgerRecorder(
-            LedgerView(ledger, stack, records=True, run=self.run, sources=sources_digest(self._sources)),
+            LedgerView(ledger, stack, is_recording=True, run=self.run, sources=sources_digest(self._sources)),
             ledger,
             self.run,
             project.warn,

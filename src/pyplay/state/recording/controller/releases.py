@@ -7,8 +7,7 @@ A rollback is never a release. Once it has reverted some runs on a host, it and 
 next rollback ignores them all, and goes further back. If it could not revert everything, they cancel each other only
 once another apply follows, so that repeating the rollback tries the same release again.
 
-A canary is an apply of the same revision to only some hosts. A run's `selection` has options such as `--tags`. The
-names of runs sort by time, so `a.name < b.name` means that `a` was earlier.
+A canary is an apply of the same revision to only some hosts. A run's `selection` has options such as `--tags`.
 """
 
 from __future__ import annotations
@@ -18,6 +17,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from pyplay.base.state import is_before
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.kinds.intent import all_intents
 from pyplay.ledger.kinds.run import RunRecord
@@ -183,7 +183,7 @@ def newest_release(ledger: Ledger, runs: Sequence[RunRecord]) -> Subject | None:
     # Add the later applies on the same hosts, and the runs that are cancelled already.
     reached = set[str]().union(*taken.values())
     for each in attempts:
-        is_later = each.run.name > newest.run.name and each.run.operation == "apply"
+        is_later = is_before(newest.run.name, each.run.name) and each.run.operation == "apply"
         if is_later or not each.hosts:
             taken[each.run.name] = each.hosts & reached
     return Subject(ledger, runs, taken, earlier, release=newest.run)
@@ -216,7 +216,7 @@ def _runs_of_release(newest: _Attempt, earlier: Sequence[_Attempt]) -> dict[str,
 
 def runs_after(ledger: Ledger, runs: Sequence[RunRecord], named: RunRecord) -> Subject:
     """Return the runs that follow `named`. Those that are about other hosts, as of another environment, stay."""
-    later = _attempts([run for run in runs if run.name > named.name])
+    later = _attempts([run for run in runs if is_before(named.name, run.name)])
     hosts = _managed_hosts(set[str]().union(*(_hosts_of(run) for run in runs if run.revision == named.revision)))
     while True:  # add all hosts of each later run that shares one with `hosts`
         related = [_managed_hosts(each.hosts) for each in later if hosts & _managed_hosts(each.hosts)]
@@ -224,7 +224,9 @@ def runs_after(ledger: Ledger, runs: Sequence[RunRecord], named: RunRecord) -> S
             break
         hosts = hosts.union(*related)
     taken = {each.run.name: each.hosts for each in later if not each.hosts or hosts & _managed_hosts(each.hosts)}
-    return Subject(ledger, runs, taken, _attempts([run for run in runs if run.name < named.name]), named=named)
+    return Subject(
+        ledger, runs, taken, _attempts([run for run in runs if is_before(run.name, named.name)]), named=named
+    )
 
 
 def _cancelled_hosts(runs: Sequence[RunRecord]) -> defaultdict[str, set[str]]:
@@ -308,7 +310,7 @@ def _common_selection(runs: Iterable[RunRecord]) -> Mapping[str, Any]:
 
 def rollback_command(ledger: Ledger, stack: str, run: str, workspace: str | None) -> str:
     """Return the command that rolls back the release of `run`, or "" if the ledger has no revision for that."""
-    runs = [each for each in runs_by_stack(ledger).get(stack, ()) if each.name <= run]
+    runs = [each for each in runs_by_stack(ledger).get(stack, ()) if not is_before(run, each.name)]
     subject = newest_release(ledger, runs)
     if subject is None:
         return ""
@@ -316,7 +318,7 @@ def rollback_command(ledger: Ledger, stack: str, run: str, workspace: str | None
     if not any(has_revision(ledger, name) for name in revisions):
         return ""
     names = [each.name for each in subject.taken_runs]
-    before = (each for each in reversed(runs) if each.name < names[0] and each.revision and each.succeeded)
+    before = (each for each in reversed(runs) if is_before(each.name, names[0]) and each.revision and each.succeeded)
     named = next((each for each in before if not _managed_hosts(_hosts_of(each)).isdisjoint(subject.hosts)), None)
     words = ["pyplay", "rollback"]
     # Name the target if that reverts the same runs, because such a command stays right after later applies. It would

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from itertools import accumulate, islice
 
 from pyplay.base.dataclass import replace
+from pyplay.base.state import is_before
 from pyplay.ledger.kinds.moves import MOVES, moves_after
 from pyplay.ledger.kinds.run import RunRecord, read_runs
 from pyplay.ledger.moves import Move, apply_moves
@@ -59,5 +60,5 @@ def rolled_back(runs: Sequence[RunRecord]) -> RunRecord | None:
     """If the newest of `runs` is a rollback, return the apply that it has reverted."""
     if not (runs and runs[-1].rolls_back_to):
         return None
-    later = (run for run in reversed(runs) if run.name > runs[-1].rolls_back_to)
+    later = (run for run in reversed(runs) if is_before(runs[-1].rolls_back_to, run.name))
     return next((run for run in later if run.revision not in ("", runs[-1].revision)), None)

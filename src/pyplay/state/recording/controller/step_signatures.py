@@ -71,8 +71,7 @@ class StepSignatures:
         For example, a command is edited, and its apply fails later on. The edited command may have run. If the edit is
         then reverted, the old command must count as new again.
         """
-        # `void` has the names whose ledger entries may describe another machine than the one that has the name now.
-        replaced_machines = plan.ledger.void if plan.ledger else ()
+        replaced_machines = plan.ledger.suspect_machines if plan.ledger else ()
 
         def with_remaining_steps(record: HostRecord) -> HostRecord:
             planned: set[str] = set()

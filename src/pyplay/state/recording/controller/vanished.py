@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import cached_property, partial
 from pathlib import PurePosixPath
 
+from pyplay.base.state import is_before
 from pyplay.ledger.documents import update
 from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Transaction
@@ -90,8 +91,7 @@ class _VanishedSearch:
             return True
         if (claim.host, claim.order) not in self._undeclared:
             return False
-        # The names of runs sort by time. The run that last declared the claim must be older than the previous run.
-        return self._last_declared.of(claim.host, claim.order).name < self._previous_runs.get(claim.host, "")
+        return is_before(self._last_declared.of(claim.host, claim.order).name, self._previous_runs.get(claim.host, ""))
 
     @cached_property
     def _planned(self) -> set[Key]:

@@ -97,5 +97,5 @@ def _existing_resources(ledger: Ledger, plan: Plan, basis: Basis) -> Iterator[Re
 
 def _as_unchanged(report: Report) -> Report:
     """Return `report` with the resource as it is now, since the planned change is not made."""
-    resource = replace(report.resource, change=Change.NONE, after=report.resource.before, kept={})
+    resource = replace(report.resource, change=Change.NONE, after=report.resource.before, undo_data={})
     return replace(report, resource=resource, tainted=False)

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.base.diagnostics.suggest import did_you_mean
+from pyplay.base.state import is_before
 from pyplay.ledger.kinds.intent import INTENT
 from pyplay.ledger.kinds.moves import MOVES
 from pyplay.ledger.kinds.replaced_machine import REPLACED_MACHINE
@@ -205,7 +206,7 @@ class Purge:
                 yield f"Kept: old arguments of {stack} on {join_names(hosts)}, which missed its newest revision."
         first = min((run.name for run in self._selected), default="")
         purged = {run.name for run in self._selected}
-        later = (run.name for runs in self._stacks.values() for run in runs if run.name > first)
+        later = (run.name for runs in self._stacks.values() for run in runs if is_before(first, run.name))
         if self._is_partial and (names := sorted(self._with_records.intersection(later) - purged)):
             yield f"Kept: the undo data of {join_names(names)}, which may hold any earlier value."
         if keys := sorted(map(str, self._with_original)):

@@ -113,7 +113,7 @@ class ItemRecorder:
         self.detached = False
         self.only_shown = False
         self.tainted = False  # whether the next apply must replace the item's resources, after a failure
-        self.taints_if_unfinished = False  # whether they are of no use until its `after_*` actions have run
+        self.has_tainting_action = False  # whether one of its `after_*` actions has `on_failure: taint`
         self._is_unanswered = False  # the last call got no answer, so it may or may not have changed the host
         self._is_restored = False  # whether a rollback restores one of its resources from the record instead
         self.rules: dict[str, Any] = {}
@@ -204,7 +204,7 @@ class ItemRecorder:
         if self.only_shown:
             fields["secret"] = True  # the safe value, which saves the search for secrets
         elif self.ledger_view is not None:
-            has_run = self.ledger_view.records and not (self.is_check_mode or self._has_only_pending_change())
+            has_run = self.ledger_view.is_recording and not (self.is_check_mode or self._has_only_pending_change())
             fields |= step_fields(item, key, self.claimant.route, fields["calls"], has_run=has_run)
         return Step(
             arguments=to_stored(item.arguments),
@@ -302,15 +302,14 @@ class ItemRecorder:
         connection, become = await call.remote.route()
         self.claimant.set_route(connection, become)
         self._environment = call.remote.environment
-        # `records` is true if the run writes to the ledger, and false in a plan.
-        if self.ledger_view.records and may_destroy(call.args) and not self.is_check_mode:
+        if self.ledger_view.is_recording and may_destroy(call.args) and not self.is_check_mode:
             request = self.probe_request()
             protections = self.ledger_view.protections
             await check_unprotected(self.item.context, request, call, protections, lifts=self.lifts_protection)
         identifying_call = call._replace(options={**call.options, "identify": True})  # the host adds its machine id
         # A plan that asks its hosts also sends the calls that later tasks are expected to make, to save round trips.
-        # One with `--no-refresh` (`trusts`) has no need for that. `early_answers` stores the replies.
-        if self.item.context.early_answers and not (self.ledger_view.records or self.ledger_view.trusts):
+        # One with `--no-refresh` has no need for that. `early_answers` stores the replies.
+        if self.item.context.early_answers and not (self.ledger_view.is_recording or self.ledger_view.replaces_probes):
             last_calls = self.ledger_view.last_calls
             identifying_call = await last_calls.reading_ahead(self.item, self.claimant, identifying_call)
         try:
@@ -392,14 +391,14 @@ class ItemRecorder:
             return call
         if self.only_shown and not any(resource.changes for resource in call.resources):
             return call
-        if ledger_view.records and (self.is_check_mode or call_options.get("check_mode")):
+        if ledger_view.is_recording and (self.is_check_mode or call_options.get("check_mode")):
             return replace(call, resources=())
         if not call.resources and self.job is None:  # a job reports its resources only when it ends
             return call
-        if ledger_view.records and finding.machine:
+        if ledger_view.is_recording and finding.machine:
             # By the binding, the ledger tells a reinstalled host from the old one.
             call = replace(call, binding=finding.machine["binding"])
-        if ledger_view.records and (text := text_to_save(self.item, call, call_options)):
+        if ledger_view.is_recording and (text := text_to_save(self.item, call, call_options)):
             ledger_view.note_text(self.item.host, self.item.task.address, call.args["checksum"], text)
         return with_secrets_marked(self.item, call, finding, call_options, self._environment)
 

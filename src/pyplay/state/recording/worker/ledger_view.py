@@ -55,17 +55,24 @@ class _RunningTask:
 class LedgerView:
     """The ledger, as the tasks of `stack` see it. The controller creates it; each worker gets a copy.
 
-    `records` is true if the run writes to the ledger, and false during planning. If `trusts` is set, a plan may rely on
-    the ledger instead of asking the host (`--no-refresh`). `sources` is a digest of the run's inventory sources.
+    `is_recording` is false during planning. If the ledger `replaces_probes`, a plan may rely on it instead of asking
+    the host (`--no-refresh`). `sources` is a digest of the run's inventory sources.
     """
 
     def __init__(
-        self, ledger: Ledger, stack: str, *, records: bool, trusts: bool = False, run: str = "", sources: str = ""
+        self,
+        ledger: Ledger,
+        stack: str,
+        *,
+        is_recording: bool,
+        replaces_probes: bool = False,
+        run: str = "",
+        sources: str = "",
     ) -> None:
         self.ledger = ledger
         self.stack = stack
-        self.records = records
-        self.trusts = trusts
+        self.is_recording = is_recording
+        self.replaces_probes = replaces_probes
         self.run = run
         self.sources = sources
 
@@ -78,8 +85,8 @@ class LedgerView:
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name
 
         # What this worker has learned.
-        self.reads = RoundReads(ledger, Entries.WITHOUT_MEMBERS if records else Entries.TAINTED_OR_PROTECTED)
-        self.machines = SeenMachines(self.reads, records=records)  # who has answered this worker
+        self.reads = RoundReads(ledger, Entries.WITHOUT_MEMBERS if is_recording else Entries.TAINTED_OR_PROTECTED)
+        self.machines = SeenMachines(self.reads, records=is_recording)  # who has answered this worker
         self._claims = KnownClaims(self.reads, stack, self.machines)
         self._running: dict[tuple[str, str], _RunningTask] = {}  # by host and address
         self._saved_texts: set[str] = set()  # the digests of the file texts that this worker has passed on
@@ -91,7 +98,7 @@ class LedgerView:
     @cached_property
     def lifecycle(self) -> RuleRecords:
         """The ledger entries and task history that lifecycle rules need."""
-        return rule_records.RuleRecords(self.ledger, self.reads, self.stack, is_planning=not self.records)
+        return rule_records.RuleRecords(self.ledger, self.reads, self.stack, is_planning=not self.is_recording)
 
     @cached_property
     def ids(self) -> RecordedIds:
@@ -195,9 +202,9 @@ class LedgerView:
         new_reports: list[Report] = []
         for step in steps:
             may_be_irreversible = step.irreversible or step.may_write
-            if self.records and may_be_irreversible:
+            if self.is_recording and may_be_irreversible:
                 new_reports.append(action_report(self.stack, host, step, self.ledger.codec))
-            if self.records and not self.is_recorded(host, step):
+            if self.is_recording and not self.is_recorded(host, step):
                 step_reports = self.reports_of(host, step)
                 self._claims.invalidate(step_reports)
                 new_reports += step_reports

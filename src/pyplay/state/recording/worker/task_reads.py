@@ -145,7 +145,7 @@ class _LoggedTask(ReadLog):
     def _field_of(self, part: Part) -> str:
         """Return the field of `TaskReads` for `part`, which is not a false condition, or "" if it decides nothing."""
         traits = traits_of(self._task.resolved_action)
-        if traits.layer in ("set_facts", "include_vars") or traits.regroups:
+        if traits.layer in ("set_facts", "include_vars") or traits.changes_inventory:
             # Its reads decide for the later tasks that use its variables or groups.
             return "deciding"
         keyword = part[0]

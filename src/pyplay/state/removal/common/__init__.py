@@ -12,7 +12,7 @@ Suppose that a directory and a file in it are orphans:
 `undo_data` reads what the ledger has saved of a former state. `suggested_commands` and `stack_notes` tell the user how
 to remove what stays. `services` and `paths` classify resources for all of these.
 
-A `Removal` is `gone` if its host has nothing left to revert. Its `former` has the attributes to restore, and `kept` the
-digests of its undo data. An entry's `attributes` are None if the resource does not exist. `Claim.order` is the time at
+A `Removal` is `gone` if its host has nothing left to revert. Its `former` has the attributes to restore.
+An entry's `attributes` are None if the resource does not exist. `Claim.order` is the time at
 which a claim was first recorded. `KINDS` has the built-in kinds of resource, so a database is not among them.
 """

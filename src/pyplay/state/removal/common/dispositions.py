@@ -54,13 +54,13 @@ def own_disposition(
     # Only an undo may use `roll_back`, the options that install an earlier version.
     if undone is None:
         rule = replace(rule, roll_back={})
-    undo_data_digests = (entry.kept,) if entry.kept else ()
+    undo_digests = (entry.kept,) if entry.kept else ()
     removal = Removal(
         entry=entry,
         claims=ordered,
         disposition=Disposition.FORGET,
         rule=rule,
-        kept=undo_data_digests,
+        undo_digests=undo_digests,
         with_data=with_data,
     )
     if not entry.is_readable:
@@ -115,13 +115,13 @@ def forced(removal: Removal) -> Removal:
         return removal
     if removal.rule.data and not removal.with_data:
         return removal
-    undo_data_digests = removal.kept if removal.disposition is Disposition.REMOVE else ()
+    undo_digests = removal.undo_digests if removal.disposition is Disposition.REMOVE else ()
     return replace(
         removal,
         disposition=Disposition.REMOVE,
         force=True,
         former=None,
-        kept=undo_data_digests,
+        undo_digests=undo_digests,
         reason="",
         remains=False,
     )

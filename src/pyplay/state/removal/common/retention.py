@@ -20,6 +20,7 @@ from dataclasses import field
 from functools import cached_property
 
 from pyplay.base.dataclass import dataclass, replace
+from pyplay.base.state import is_before
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kinds import KINDS, kind_of
@@ -43,7 +44,7 @@ from pyplay.state.removal.common.needs import needs_of, users_of
 from pyplay.state.removal.common.order import in_order
 from pyplay.state.removal.common.services import is_unit_file
 
-FUTURE_RUN = "~"  # the names of runs sort by time, and this sorts after all of them
+FUTURE_RUN = "~"  # every real run is before it
 _PLANNED_STACK = ""  # stands for the stack that is being planned
 
 
@@ -365,7 +366,7 @@ class _ScopeDecider:
         removal = unless_superseded(removal, self._planned_states)
         if not kind_of(kind).is_part or not removal.changes:
             return removal
-        if self._relied_on.get(file, "") > removal.entry.run:  # the names of runs sort by time
+        if is_before(removal.entry.run, self._relied_on.get(file, "")):
             return left_in_place(removal, "a newer task edits this file, and may rely on these lines")
         return replace(removal, preserved=self._parts.get(file, NOTHING_PRESERVED))
 

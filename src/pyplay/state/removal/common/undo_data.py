@@ -22,8 +22,8 @@ _CAUTIOUS_UNDO_DATA: UndoData = {
 
 
 def undo_data_of(ledger: Ledger, removal: Removal) -> UndoData:
-    """Return the undo data of the changes that `removal` reverts. `Removal.kept` has their digests, oldest first."""
-    contents = [ledger.content(digest) for digest in removal.kept]
+    """Return the undo data of the changes that `removal` reverts."""
+    contents = [ledger.content(digest) for digest in removal.undo_digests]
     if None in contents:
         return _CAUTIOUS_UNDO_DATA
     undo_data = reduce(merge_undo_data, map(parse_undo_data, contents), UndoData())

@@ -20,6 +20,8 @@ from pyplay.scheduler.context import Observer, RunContext
 from pyplay.scheduler.graph.profiles import Profiles, names_set_by, sets_any_name
 from pyplay.scheduler.graph_run.targets import TaskNeeds
 from pyplay.scheduler.iterator import PlayIterator
+from pyplay.state.removal.execute.handler_report import describe_failure
+from pyplay.state.removal.execute.handler_variables import HandlerVariables
 from pyplay.state.removal.execute.partial_runs import OnHosts, PartialRuns
 from pyplay.tasks.contract.messages import TaskResult
 
@@ -39,7 +41,10 @@ class DryRun(Observer):
     _batch: Batch
     _profiles: Profiles
 
-    def __init__(self, runs: PartialRuns, due: ByHost, drained: Mapping[str, Collection[str]]) -> None:
+    def __init__(
+        self, runs: PartialRuns, variables: HandlerVariables, due: ByHost, drained: Mapping[str, Collection[str]]
+    ) -> None:
+        self._variables = variables
         self._runs = runs
         # Both shrink as the plays run. What is left at the end is missing from the playbook.
         self._unmatched_handlers = {host: dict(handlers) for host, handlers in due.items()}
@@ -59,17 +64,19 @@ class DryRun(Observer):
 
         def set_variables(limit: Sequence[str], observer: Observer) -> int:
             def adapt(context: RunContext) -> RunContext:
-                selects = runs.setting_variables(limit, is_first=True)
+                selects = self._variables.setting_variables(limit, is_first=True)
                 return replace(context, observer=OnHosts(observer, limit) if limit else observer, targeted=selects)
 
             return runs.workers().run(self._plays, adapt)
 
         # The first two runs only collect variables. A failure in them matters only if the last run then lacks one.
-        if runs.preparation.unexpanded:  # with the facts, an include such as `setup-{{ os }}.yml` can be read
+        if (
+            self._variables.preparation.unexpanded
+        ):  # with the facts, an include such as `setup-{{ os }}.yml` can be read
             set_variables(hosts, _Prompts(runs))
-            runs.choose_preparation(hosts)
+            self._variables.choose_preparation(hosts)
         # Some variables come from other hosts through `hostvars`, and an empty limit runs on all hosts.
-        if runs.preparation.reads_other_hosts:
+        if self._variables.preparation.reads_other_hosts:
             set_variables((), _Prompts(runs))
         exit_code = set_variables(hosts, self)
         runs.workers().session.set_aside()  # the connections are idle while the user decides on the undo
@@ -83,7 +90,7 @@ class DryRun(Observer):
                 self.errors[problem] += sorted(missing)
         if exit_code:
             return
-        runs.prepared.update(hosts)  # the undo need not repeat the commands that set their variables
+        self._variables.skip_commands_on(hosts)
         for host, unmatched in self._unmatched_handlers.items():
             for name in sorted(work.name for work in unmatched.values() if work.kind is PendingKind.NOTIFICATION):
                 self.warnings[f"the playbook has no handler '{name}', so the handler remains pending"].append(host)
@@ -107,11 +114,11 @@ class DryRun(Observer):
             self.unreachable.add(host)
         subject = f"the task '{task.label}', which sets variables,"
         # `preparation.skipped` has the variables that are set only by tasks which an undo does not run.
-        never_set = (name for name in self._profiles[task].reads if name in self._runs.preparation.skipped)
+        never_set = (name for name in self._profiles[task].reads if name in self._variables.preparation.skipped)
         if names := self._undefined(host, task, (*self._profiles[task].required, *never_set)):
             self.errors[self._undefined_message(subject, names[0])].append(host)
         else:
-            self.warnings[f"{subject} currently fails{self._runs.describe_failure(result)}"].append(host)
+            self.warnings[f"{subject} currently fails{describe_failure(self._runs.project, result)}"].append(host)
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
@@ -125,7 +132,7 @@ class DryRun(Observer):
             tasks = [self._needs_of(host, handler) for handler in self._due_handlers(host)]
             if host in self._unchecked_hosts.get(play.address, ()):
                 self._unchecked_hosts[play.address].remove(host)
-                pre, post = self._runs.preparation.sections[play.address]
+                pre, post = self._variables.preparation.sections[play.address]
                 tasks = [*pre, *tasks, *post]
             self._check(host, task, tasks)
 
@@ -158,7 +165,7 @@ class DryRun(Observer):
         may_be_set = False
         for task in tasks:
             if names := self._undefined(host, last_flush, (name for name in task.undefined if name not in known)):
-                set_later = self._runs.preparation.variables
+                set_later = self._variables.preparation.variables
                 certain = [name for name in names if not (name.startswith("ansible_") or name in set_later)]
                 if certain and not may_be_set:
                     self.errors[self._undefined_message(f"'{task.label}'", certain[0])].append(host)
@@ -175,7 +182,7 @@ class DryRun(Observer):
 
     def _undefined_message(self, subject: str, name: str) -> str:
         text = f"{subject} needs the variable '{name}', which is undefined"
-        setter = self._runs.preparation.skipped.get(name)
+        setter = self._variables.preparation.skipped.get(name)
         return f"{text}, because an undo does not run the task '{setter}'" if setter else text
 
     def lines(self) -> Iterator[str]:

@@ -177,7 +177,7 @@ def save_changes(ledger: Ledger, run: str, route: JsonObject, changes: Iterable[
         secret = tuple(sorted({*removal.entry.secret, *DIGESTS.intersection(before)}))
         # A user other than root could forge the undo data, so note who has reported it (see `trust`).
         reporter: UndoData = {"users": [claim.limited_user]} if claim.limited_user else {}
-        undo_data_digest = store_undo_data(ledger.codec, resource.kept | reporter, secret, transaction)
+        undo_data_digest = store_undo_data(ledger.codec, resource.undo_data | reporter, secret, transaction)
         entry = replace(record.entry, claims=(claim,), attributes=after, secret=secret)
         change = Change.REMOVE if after is None else Change.UPDATE
         transaction.changes.append(replace(record, change=change, entry=entry, before=before, kept=undo_data_digest))

@@ -62,7 +62,7 @@ def _with_files_as_found(ledger: Ledger, removals: Sequence[Removal]) -> Iterato
     states: defaultdict[Key, list[str]] = defaultdict(list)
     for removal in removals:
         if (file := Key(removal.key.scope, "path", removal.key.id.file)) in restored:
-            saved = (stored_undo_data(ledger, digest) for digest in removal.kept)
+            saved = (stored_undo_data(ledger, digest) for digest in removal.undo_digests)
             states[file] += (each["found"] for each in saved if "found" in each)
     for removal in removals:
         # Each state is a line of tab-separated `FOUND_FIELDS`. The first field is the time, so `min` is the earliest.
@@ -217,7 +217,7 @@ def _staying_dependents(
 def _keep_if_undecryptable(ledger: Ledger, removal: Removal) -> Removal:
     """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
     is_restored = removal.disposition is Disposition.RESTORE
-    undo_data = map(ledger.content, removal.kept)  # what was saved with each change that is reverted
+    undo_data = map(ledger.content, removal.undo_digests)  # what was saved with each change that is reverted
     if is_restored and any(map(is_original_lost, undo_data)):
         reason = "its previous content is encrypted with another key"
         return replace(removal, disposition=Disposition.KEEP, reason=reason, sealed=True)

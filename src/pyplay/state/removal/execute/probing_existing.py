@@ -8,6 +8,7 @@ a package ships the resource, or pyplay's login needs it.
 from collections.abc import Sequence
 
 from pyplay.base.dataclass import replace
+from pyplay.base.state import is_before
 from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import Key
 from pyplay.ledger.readings import FILE_ATTRIBUTES, manifest_of
@@ -50,7 +51,7 @@ def _with_unpacked_contents(ledger: Ledger, removals: Sequence[Removal]) -> list
     result: list[Removal] = []
     for removal in removals:
         run, content = unpacked.get(removal.key, ("", ""))
-        is_overwritten = removal.disposition is Disposition.REMOVE and run > removal.entry.run  # runs sort by time
+        is_overwritten = removal.disposition is Disposition.REMOVE and is_before(removal.entry.run, run)
         result.append(replace(removal, unpacked=content) if is_overwritten else removal)
     return result
 
@@ -98,13 +99,14 @@ def without_own_text(ledger: Ledger, removals: Sequence[Removal]) -> list[Remova
                 own.add(entry.key)
     reason = "its earlier text was the playbook's own, so it is not restored"
     return [
-        left_in_place(replace(each, former=None, kept=()), reason) if each.key in own else each for each in removals
+        left_in_place(replace(each, former=None, undo_digests=()), reason) if each.key in own else each
+        for each in removals
     ]
 
 
 def _was_changed(removal: Removal) -> bool:
     """Whether pyplay has changed a path, and has saved what it was before."""
-    return removal.key.kind == "path" and bool(removal.entry.original and removal.kept)  # `kept` is its undo data
+    return removal.key.kind == "path" and bool(removal.entry.original and removal.undo_digests)
 
 
 def _shows_line(removal: Removal) -> bool:

@@ -46,8 +46,10 @@ from pyplay.state.removal.execute.assumed_successes import with_assumed_successe
 from pyplay.state.removal.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.state.removal.execute.masked_errors import masked_error
 from pyplay.state.removal.execute.outcomes import UNREACHABLE, save_changes
+from pyplay.state.removal.execute.reverting_call import creating_call
 from pyplay.state.removal.execute.trust import safe_route, untrusted_creator
-from pyplay.state.removal.execute.undo_by_module import UndoByModule, creating_call, failure
+from pyplay.state.removal.execute.undo_by_module import UndoByModule, failure
+from pyplay.state.removal.execute.undo_kinds import UndoService, UndoUser
 from pyplay.state.removal.execute.undo_module import (
     arguments_for,
     build_undo_module,
@@ -107,7 +109,7 @@ class RemovalCall:
         self._reinstalled: dict[ResourceId, Attributes | None] = {}  # the packages that are restored so far
         self._user_directories: dict[str, dict[str, str]] = {}  # by scope
         # The services that are not in their former state although their calls succeeded. See `_service_failure`.
-        self._unrestored_services: dict[Key, tuple[Remote, UndoByModule]] = {}
+        self._unrestored_services: dict[Key, tuple[Remote, UndoService]] = {}
         self._is_retrying = False  # whether all removals have had their first attempt
         self._simulated_users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
@@ -325,9 +327,13 @@ class RemovalCall:
             if isinstance(arguments, RemovalAnswer):
                 return arguments
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
-        call = UndoByModule(removal, arguments, undo_data, self._directories_to_check(removal))
         if removal.key.kind == "service":
-            return await self._revert_service(remote, removal, call, undo_data.get("links"))
+            service = UndoService(removal, arguments, undo_data)
+            return await self._revert_service(remote, removal, service, undo_data.get("links"))
+        if removal.key.kind == "user":
+            call = UndoUser(removal, arguments, undo_data, self._directories_to_check(removal))
+        else:
+            call = UndoByModule(removal, arguments, undo_data)
         if removal.returns:
             if refusal := await self._refusal_for_taken_id(remote, removal):
                 return refusal
@@ -374,7 +380,7 @@ class RemovalCall:
         return None
 
     async def _revert_service(
-        self, remote: Remote, removal: Removal, call: UndoByModule, links: str | None
+        self, remote: Remote, removal: Removal, call: UndoService, links: str | None
     ) -> RemovalAnswer:
         """Make the `call` for a service, give its unit the saved `links` again, and read the result back.
 
@@ -443,7 +449,7 @@ class RemovalCall:
 
     def _directories_to_check(self, removal: Removal) -> Mapping[str, str] | None:
         """If `removal` restores a removed user, return the recorded directories whose owners the host checks."""
-        if removal.key.kind != "user" or removal.key.id not in self._recreated or self._check:
+        if removal.key.id not in self._recreated or self._check:
             return None
         scope = removal.key.scope
         if scope not in self._user_directories:

@@ -29,6 +29,7 @@ from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.removals import Removal
 from pyplay.state.recording.controller.pending_work import pending_store
 from pyplay.state.removal.common.batches import HostTask, RemovalBatch
+from pyplay.state.removal.execute.handler_variables import HandlerVariables
 from pyplay.state.removal.execute.in_batches import CarryOut, in_batches
 from pyplay.state.removal.execute.notified_handlers import pending_of, read_by_handlers
 from pyplay.state.removal.execute.partial_runs import PartialRuns
@@ -75,6 +76,7 @@ class RemovalHandlers:
         self._is_deferring = not playbooks  # whether the handlers are left pending
         self._store = pending_store(remover.project, remover.console, remover.ledger, stack)
         self.runs = PartialRuns(remover, self._store, playbooks, recording, answers)
+        self.variables = HandlerVariables(remover, self.runs, follows_apply=self._is_prune)
         self.other_work = RemovalWork(remover, stack, self._store, recording.run if recording else "")
         self.code = 0
         self.keeps_pending = True
@@ -236,8 +238,8 @@ class RemovalHandlers:
 
     def _warn(self, warning: Diagnostic) -> None:
         """Show the warning that a handler is dropped because it needs something removed. That fails a prune."""
-        if warning.code == "handler-given-up":  # `PartialRuns` reports all else
-            self.runs.is_giving_up = True  # tells `PartialRuns` that the next result is that of the dropped handler
+        if warning.code == "handler-given-up":  # `HandlerReport` reports all else
+            self.runs.report.give_up_next()
             self._remover.project.warn(warning)
             if self._is_prune:
                 self.code = max(self.code, FAILED)
@@ -251,7 +253,7 @@ class RemovalHandlers:
         needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
         plays = [play for play in runs.plays if needs_all_plays or play.address in addresses]
         try:
-            failed = runs.run(plays, hosts, pending, runs.before_handlers(hosts), is_limited=True)
+            failed = runs.run(plays, hosts, pending, self.variables.before_handlers(hosts), is_limited=True)
             pending.end_includes(() if failed else hosts)
         finally:
             # Store the deferred notifications again, since a handler that has just run may listen to one of them, too.

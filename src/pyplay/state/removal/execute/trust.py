@@ -69,7 +69,7 @@ def _authors_of_former_state(ledger: Ledger, removal: Removal, undo_data: UndoDa
     records = [undo_data]
     # `pyplay undo` has the undo data of only one run, but also uses attributes that earlier runs have recorded.
     digest_of_all_runs = removal.entry.kept
-    if digest_of_all_runs and digest_of_all_runs not in removal.kept:
+    if digest_of_all_runs and digest_of_all_runs not in removal.undo_digests:
         records.append(stored_undo_data(ledger, digest_of_all_runs))
     reporters = {user for record in records for user in record.get("users", ())}
 

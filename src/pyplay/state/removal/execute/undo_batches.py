@@ -83,12 +83,12 @@ class UndoBatches:
         for batch in self.batches:
             if self._drains and batch.rollout.is_rolling:
                 self.drained[batch.rollout.play] += batch.hosts
-        self._handlers.runs.with_sections = list(self.drained)
+        self._handlers.variables.include_sections(list(self.drained))
 
     def dry_run(self) -> DryRun:
         """Check that the handlers and sections can run. Hosts that do not answer leave the batches."""
         self._handlers.runs.workers(self.batches)
-        dry_run = DryRun(self._handlers.runs, self._due_handlers(), self.drained)
+        dry_run = DryRun(self._handlers.runs, self._handlers.variables, self._due_handlers(), self.drained)
         dry_run.run()
         self._remover.hosts.unreachable |= dry_run.unreachable
         self._make_batches()
@@ -121,7 +121,7 @@ class UndoBatches:
         for address in rolling:
             play, name = self._plays.get(address), Address(address).steps[-1]
             if self._drains and play:
-                yield from _section_lines(name, *self._handlers.runs.preparation.sections[address])
+                yield from _section_lines(name, *self._handlers.variables.preparation.sections[address])
             elif not self._drains and (play is None or play.pre_tasks or play.post_tasks):
                 doubt = ", if it has any" if play is None else ""  # only --run-handlers loads the playbook
                 yield (

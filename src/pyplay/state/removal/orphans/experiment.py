@@ -16,6 +16,7 @@ from collections.abc import Set as AbstractSet
 from functools import cached_property
 from typing import NamedTuple
 
+from pyplay.base.state import is_before
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.drift import watched_groups
@@ -65,8 +66,8 @@ class Experiment:
         For a user who stays, the question is about its `groups`. The first call for a revision plans it on the hosts.
         """
         record = self._coverage.records.of(entry, claim)
-        # The read record names the last apply that declared the resource. The names of runs sort by time.
-        runs = (run for run in self._runs if record and run.name <= record.run and claim.host in run.seen)
+        # The read record names the last apply that declared the resource.
+        runs = (run for run in self._runs if record and not is_before(record.run, run.name) and claim.host in run.seen)
         revision = next((run.revision for run in runs), "")
         # Planning a revision is slow, so first look for the doubts that remain whatever it shows.
         if not revision or self._has_doubt(owners, entry, claim, earlier=None, new_omissions=frozenset()):

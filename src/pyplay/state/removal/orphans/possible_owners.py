@@ -10,8 +10,7 @@ skipped and names no resource. The old task looks deleted, and its file looks li
 So a task with a doubt also counts if it has a similar module, and the literal end of its `dest`, `path` or `name` fits
 the resource. A wrong guess only keeps a resource.
 
-In an address such as `site.yml > Web > Setup@1f3a > Copy key`, `@` starts the digest of an include's arguments. The
-names of runs sort by time, so `<=` tells which of two runs came first.
+In an address such as `site.yml > Web > Setup@1f3a > Copy key`, `@` starts the digest of an include's arguments.
 """
 
 from __future__ import annotations
@@ -22,6 +21,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from pyplay.base.source.shapes import ModuleOptions
+from pyplay.base.state import is_before
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.ledger.model import Claim, LedgerEntry
@@ -171,7 +171,7 @@ class PossibleOwners:
         if Address(new_address).stem == Address(old_address).stem:
             return True
         # A task that had claims of its own by the time of `claim` has existed beside the claim's task.
-        had_claims = self._first_runs.get((claim.host, new_address), FUTURE_RUN) <= claim.run
+        had_claims = not is_before(claim.run, self._first_runs.get((claim.host, new_address), FUTURE_RUN))
         return not had_claims and not task.step.keywords.handler
 
 

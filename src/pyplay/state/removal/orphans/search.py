@@ -70,7 +70,7 @@ def search_ledger(
 
     acting_hosts = _hosts_acting_in_scopes(plan)
     # Skip the scopes whose entries may describe another machine than the one that has their name now.
-    scopes = _covered_scopes(remover, basis.stack, acting_hosts) - set(basis.void)
+    scopes = _covered_scopes(remover, basis.stack, acting_hosts) - set(basis.suspect_machines)
     coverage.records.expect(basis.stack, scopes)
     for scope, view in each_scope(ledger, sorted(scopes), Entries.ALL if with_members else Entries.WITHOUT_MEMBERS):
         recorded = view.entries(scope) if with_members else view.entries_without_members(scope)

@@ -170,7 +170,7 @@ class UncertainTasks:
                 traits = traits_of(inner.resolved_action)
                 if traits.name == "add_host":
                     doubts.groups = doubts.groups or self._limit
-                elif traits.regroups or is_unread:
+                elif traits.changes_inventory or is_unread:
                     doubts.regrouping = self._limit
 
     @property
@@ -244,7 +244,7 @@ class UncertainTasks:
             names = (*names_set_by(task), *self._trace.variables.get(task, ()))
             traits = traits_of(task.resolved_action)
             doubts.variables |= {name: f"`{name}` comes from '{task.label}', and {doubt}" for name in names}
-            if traits.regroups:
+            if traits.changes_inventory:
                 doubts.groups = doubts.groups or f"'{task.label}' changes the groups, and {doubt}"
             if doubts_unnamed and (traits.name == "group_by" or _loads_any_name(task)):  # a group brings its variables
                 doubts.all_variables = doubts.all_variables or f"'{task.label}' loads variables, and {doubt}"
@@ -257,7 +257,7 @@ class UncertainTasks:
             return _UNFINISHED[evaluation.unfinished]
         traits = traits_of(task.resolved_action)
         # A `run_once` task that sets variables runs on the first host, and `--limit` may have made that another one.
-        sets_variables = traits.layer in _VARIABLE_LAYERS or traits.regroups
+        sets_variables = traits.layer in _VARIABLE_LAYERS or traits.changes_inventory
         if sets_variables and task.run_once and self._limit and not evaluation.is_skipped:
             return self._limit
         recorded = self._recorded_reads(evaluation)

@@ -114,8 +114,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     entries = lru_cache(8)(remover.ledger.entries)
     inputs = ReplacementInputs(
         stack=basis.stack,
-        # `void` has the scopes whose entries may describe another machine. Such entries must not cause a removal.
-        entries=lambda scope: {} if scope in basis.void else entries(scope),
+        entries=lambda scope: {} if scope in basis.suspect_machines else entries(scope),
         orphans=by_scope(orphans),
         rules=remover.rules.rule,
         may_replace=tasks.may_replace,

@@ -8,7 +8,7 @@ changed. If that would change nothing, the host still has the release's value.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pyplay.base.source.shapes import JsonObject, ModuleOptions
@@ -76,10 +76,22 @@ def _trials(remover: Remover, goal: Goal, entry: LedgerEntry | None) -> Iterator
     if declaration is None or declaration.by_id or not (claims and claims[-1].present):
         return
     # Several tasks may manage the resource. What any of them declares belongs to the revision.
-    calls = {stable_task_of(claim): (claim, remover.ledger.arguments(claim.arguments) or {}) for claim in claims}
-    released = {record.entry.claims[0].arguments: stable_task_of(record.entry.claims[0]) for record in goal.records}
-    for digest, task in released.items():
-        claim, arguments = calls.get(task) or calls[stable_task_of(claims[-1])]
-        for option, value in declaration.settings_in(remover.ledger.arguments(digest) or {}).items():
-            if arguments and all(value != declared.get(option) for _, declared in calls.values()):
+    calls_by_task: dict[Hashable, tuple[Claim, ModuleOptions]] = {
+        stable_task_of(claim): (claim, remover.ledger.arguments(claim.arguments) or {}) for claim in claims
+    }
+    declared_arguments = [arguments for _, arguments in calls_by_task.values()]
+    last_call = calls_by_task[stable_task_of(claims[-1])]
+    for task, released_arguments in _calls_of_release(remover, goal):
+        # If only the release has the task, its options are tried with the revision's last call.
+        claim, arguments = calls_by_task.get(task, last_call)
+        for option, value in declaration.settings_in(released_arguments).items():
+            is_declared = any(each.get(option) == value for each in declared_arguments)
+            if arguments and not is_declared:
                 yield _Trial(goal.key, claim, option, {**arguments, option: value})
+
+
+def _calls_of_release(remover: Remover, goal: Goal) -> Iterator[tuple[Hashable, ModuleOptions]]:
+    """Yield the task and the arguments of each distinct call with which the release has changed the resource."""
+    claims = {record.entry.claims[0].arguments: record.entry.claims[0] for record in goal.records}
+    for digest, claim in claims.items():
+        yield stable_task_of(claim), remover.ledger.arguments(digest) or {}

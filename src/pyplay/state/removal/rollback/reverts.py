@@ -14,7 +14,7 @@ from functools import partial
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
-from pyplay.base.state import timed_name
+from pyplay.base.state import is_before, timed_name
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.sections import Section
 from pyplay.ledger.drift import drifted_attributes
@@ -151,22 +151,25 @@ class Reverts:
         first = min((run.name for run in self.subject.taken_runs), default="")
         claims = (claim for entry in self._changes.entries.values() for claim in entry.claims)
         # A host is known if it has a claim from before the first of those runs, or if they changed an existing entry.
-        # `Claim.order` is the claim's time in microseconds, and the names of runs sort by time.
-        known = {claim.host for claim in claims if timed_name(claim.order / 1e6) < first}
+        # `Claim.order` is the claim's time in microseconds.
+        known = {claim.host for claim in claims if is_before(timed_name(claim.order / 1e6), first)}
         known.update(goal.claim.host for goal in self._changes.goals.values() if goal.records[0].previous)
         return {goal.claim.host for goal in self._goals.values()} - known
 
     def _removed_since(self) -> set[Key]:
         """Return the resources that other runs than the reverted ones have removed since the revision was applied."""
-        runs = (run for run in read_runs(self._ledger) if run.name > self.share.target.name and run.may_have_changed)
+        runs = (
+            run
+            for run in read_runs(self._ledger)
+            if is_before(self.share.target.name, run.name) and run.may_have_changed
+        )
         names = {run.stands_for for run in runs}.difference(self.subject.taken)
         goals = NetChanges(self._ledger, dict.fromkeys(names, self.subject.hosts)).goals
         return {key for key, goal in goals.items() if goal.records[-1].entry.attributes is None}
 
     def added_to(self, plan: Plan, project: Project, console: Console) -> Plan:
         """Return `plan` with the reverts, which are probed on the hosts. Raises AuthorError."""
-        # The ledger's entries for a `void` host may describe a different machine.
-        if plan.ledger and (moved := [host for host in plan.ledger.void if host in self._roles.affected]):
+        if plan.ledger and (moved := [host for host in plan.ledger.suspect_machines if host in self._roles.affected]):
             message = f"{join_names(moved)} is not the machine that the last apply has changed"
             hint = "omit that host with --limit; to return it, check the revision out, correct the inventory, and apply"
             raise AuthorError.of("machine-replaced", message, help=hint)

@@ -14,5 +14,6 @@ Suppose that an apply has unpacked a new release over the old one, set a line in
 A `ChangeRecord` has one change of the run: the attributes `before` it, and the ledger's entry after it (`entry`) and
 before it (`previous`). It `is_removal` if a prune or destroy made it, and has an `observation` if it is about an
 observed file. A `Removal` is `gone` if its host has nothing left to revert, and `former` has the attributes that it
-restores. `kept` is the digest of undo data. An entry of the kind `ACTION` stands for a task such as `command`.
+restores. A record's `kept` is the digest of its undo data.
+An entry of the kind `ACTION` stands for a task such as `command`.
 """

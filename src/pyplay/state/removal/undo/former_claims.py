@@ -8,7 +8,7 @@ So a run records each claim that it alters or ends (see `ledger.claims.record_of
 from collections import defaultdict
 
 from pyplay.base.dataclass import replace
-from pyplay.base.state import timed_name
+from pyplay.base.state import is_before, timed_name
 from pyplay.ledger.model import ChangeRecord, Claim, Key, LedgerEntry, Ownership
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import other_claims
@@ -47,20 +47,20 @@ class FormerClaims:
         return replace(entry, claims=claims, ended=ended)
 
     def _is_added(self, claim: Claim) -> bool:
-        """Whether the run has made `claim` for the first time. The names of runs sort by the time of their start."""
+        """Whether the run has made `claim` for the first time."""
         if claim.run != self._run:
             return False
         first_recorded = timed_name(claim.order / 1e6)  # `order` is that time, in microseconds
-        return first_recorded > self._run
+        return is_before(self._run, first_recorded)
 
     def release(self, entry: LedgerEntry) -> Removal | None:
         """Return the removal that restores the claims of a resource which the run has not changed, if one is due."""
-        if entry.run >= self._run or not entry.is_readable or not entry.claims:
+        if not is_before(entry.run, self._run) or not entry.is_readable or not entry.claims:
             return None
         before = self.restored(entry)
         differing = (*other_claims(entry, before.claims), *other_claims(before, entry.claims))
         # If a later run has claimed the resource for the same stack and host, its claims have replaced this run's.
-        claimed_later = {(claim.stack, claim.host) for claim in entry.claims if claim.run > self._run}
+        claimed_later = {(claim.stack, claim.host) for claim in entry.claims if is_before(self._run, claim.run)}
         if not differing or any((claim.stack, claim.host) in claimed_later for claim in differing):
             return None
         return Removal(entry=entry, claims=differing, disposition=Disposition.RELEASE, gone=True)

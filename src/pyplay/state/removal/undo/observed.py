@@ -64,7 +64,7 @@ def _removal(records: Sequence[ChangeRecord]) -> Removal:
         rule=UndoRule(remove=True, restore=True),
         former=former,
         found=former,
-        kept=tuple(record.kept for record in records if record.kept),
+        undo_digests=tuple(record.kept for record in records if record.kept),
         returns=last.attributes is None,
     )
     if not all(record.entry.is_readable and not record.entry.claims[0].unreadable for record in records):

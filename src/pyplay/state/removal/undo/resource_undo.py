@@ -7,6 +7,7 @@ the removal restores the content from before the first edit. `run_undo` decides 
 from collections.abc import Iterable
 
 from pyplay.base.dataclass import replace
+from pyplay.base.state import is_before
 from pyplay.ledger.model import ChangeRecord, LedgerEntry, Ownership
 from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
@@ -36,7 +37,7 @@ def restoring_removal(
 
     `current` is its present entry in the ledger, if it has one.
     """
-    if records[-1].is_removal and (current is None or current.run <= run):
+    if records[-1].is_removal and (current is None or not is_before(run, current.run)):
         # A prune or destroy has saved what the host had at that time, so no earlier undo data is needed.
         current = replace(records[-1].previous or records[-1].entry, run=run, kept="")
     current = current or records[-1].entry
@@ -51,11 +52,11 @@ def restoring_removal(
     entry = replace(current, ownership=ownership, original=first.before, attributes=_state_after(ledger, last))
     claims = (*first.entry.claims, *current.claims)
     removal = own_disposition(entry, claims, rules, with_data=with_data, undone=current)
-    undo_data_digests = tuple(record.kept for record in records if record.kept)
+    undo_digests = tuple(record.kept for record in records if record.kept)
     returns = not was_created and (last.is_removal or entry.attributes is None)
     was_file = "content" in (first.before or ()) and entry.key.kind == "path"
     found = first.before if was_file else None
-    removal = replace(removal, found=found, kept=undo_data_digests, returns=returns, remains=False)
+    removal = replace(removal, found=found, undo_digests=undo_digests, returns=returns, remains=False)
     if not removal.sealed:  # `sealed`: what would revert it is encrypted with another key
         removal = _with_saved_data(ledger, removal)
     if was_created and entry.attributes is None:  # the run has removed it again

@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator, Sequence
 from contextlib import closing
 
 from pyplay.base.diagnostics.errors import OptionsError
+from pyplay.base.state import is_before
 from pyplay.history.queries import later_changes
 from pyplay.ledger.kinds.moves import moves_since
 from pyplay.ledger.kinds.run import RUN, RunRecord, read_runs
@@ -86,7 +87,7 @@ def advice_to_undo_another(ledger: Ledger, run: RunRecord) -> str:
 
 def interrupted_before(ledger: Ledger, run: RunRecord) -> Iterator[str]:
     """Yield a note if `run` has followed a run that did not finish, and whose changes this undo leaves."""
-    earlier = [each for each in read_runs(ledger) if each.name < run.name and each.stack == run.stack]
+    earlier = [each for each in read_runs(ledger) if is_before(each.name, run.name) and each.stack == run.stack]
     if not earlier:
         return
     previous = earlier[-1]

@@ -7,8 +7,6 @@ resource may have come with one of the changes.
 `resource_undo` makes the removal of each resource, and the rules in `undo_blockers` say which changes stay. The tasks
 in `run_actions`, such as commands, cannot be undone, and are listed. `RunUndo.entry_after_undo` says what each ledger
 entry becomes afterwards.
-
-The names of runs sort by time, so `entry.run > run` means that a later run has changed the resource.
 """
 
 from collections import defaultdict
@@ -17,6 +15,7 @@ from itertools import dropwhile
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source.prefixes import short_name
+from pyplay.base.state import is_before
 from pyplay.ledger.model import ACTION, ChangeRecord, Claim, Key, LedgerEntry, Observation, Ownership
 from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.state.plan.model.removals import Disposition, Removal
@@ -175,7 +174,7 @@ class RunUndo:
         changed_entries = (records[0].entry for records in self.scopes[scope].values())
         aliases = {entry.alias for entry in changed_entries if not entry.is_named}
         for entry in entries.values():
-            if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
+            if entry.alias in aliases and not entry.is_named and not is_before(entry.run, self._run):
                 yield entry
 
     def _add_restarts_for_early_starts(self, scope: str, ordered: Sequence[Removal]) -> None:
@@ -219,7 +218,7 @@ class RunUndo:
         last = records[-1]
         previous = records[0].previous
         if not last.is_removal:
-            return current is not None and current.run >= self._run
+            return current is not None and not is_before(current.run, self._run)
         # The run has pruned or destroyed the resource.
         if current is None or not current.claims:  # no task has claimed it since, and no undo has restored its claims
             return True
@@ -235,7 +234,7 @@ class RunUndo:
         """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
         if removal is not None:
             return removal.disposition is Disposition.KEEP or keeps_its_dependencies(removal)
-        is_from_later_run = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
+        is_from_later_run = any(is_before(self._run, each.run) for each in (entry, *entry.claims))
         return is_from_later_run and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
     def after_probe(

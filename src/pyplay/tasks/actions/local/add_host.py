@@ -14,7 +14,7 @@ TRAITS = {
     "once_per_batch": True,
     "sets_variables": True,
     "args_are_variables": True,
-    "regroups": True,
+    "changes_inventory": True,
     "loads_variables": True,
 }
 OPTIONS = {

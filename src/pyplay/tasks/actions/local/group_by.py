@@ -5,7 +5,13 @@ from pyplay.tasks.actions.base import GROUP_KEY, REQUEST_KEY, ActionCall, Action
 from pyplay.tasks.actions.local.computed_names import refuse_host_names
 from pyplay.tasks.actions.options import Options, strings
 
-TRAITS = {"terse_errors": True, "ordered": True, "sets_variables": True, "regroups": True, "loads_variables": True}
+TRAITS = {
+    "terse_errors": True,
+    "ordered": True,
+    "sets_variables": True,
+    "changes_inventory": True,
+    "loads_variables": True,
+}
 OPTIONS = {
     "options": {
         "key": {"type": "str", "required": True, "doc": "Name of the group; with spaces, also the name with dashes."},
