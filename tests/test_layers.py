@@ -141,19 +141,7 @@ ENTRY_POINTS = {
     "predict": "controller.create_plan worker.probes",
     "removal": "api execute.remove_replaced replacements.contents",
     "lifecycle": "item_rules modes replace_triggered_by triggers",
-    "recording": """
-        controller.applied_actions controller.command_files controller.done_commands controller.first_reading
-        controller.first_scans controller.hosts controller.last_changes controller.last_declared
-        controller.ledger_recorder controller.net_changes controller.opening controller.pending_work
-        controller.plan_drift controller.read_records controller.rebuilt_hosts controller.recorded_runs
-        controller.recovery controller.refresh controller.releases controller.reversals controller.revisions
-        controller.rollout_recorder controller.run_scans controller.sources controller.step_signatures
-        controller.undone_runs controller.unread_trees controller.used_secrets controller.vanished edit.editing
-        edit.importing edit.purge edit.rekey git worker.attachments worker.claim_metadata worker.claiming
-        worker.holding worker.item_recorder worker.known_claims worker.ledger_view worker.protected_calls
-        worker.protection worker.round_reads worker.rule_records worker.seen_machines worker.task_reads
-        worker.task_recorder worker.trigger_history
-    """,
+    "recording": "api worker.api edit.editing edit.importing edit.purge edit.rekey",
     "inspection": """
         baseline_update by_name comparing differences drift_check file_texts machine_state observed readers scanning
         state_reader trees
@@ -185,7 +173,10 @@ def test_a_package_of_state_is_imported_only_through_its_entry_points(package):
 
 def test_the_workers_of_state_import_no_code_of_the_controller():
     for path in (SOURCE / "state").glob("*/worker/*.py"):
-        assert not [target for target in imports_of(path) if ".controller." in target], module_name(path)
+        targets = imports_of(path)
+        assert not [each for each in targets if ".controller." in each or each == "state.recording.api"], module_name(
+            path
+        )
 
 
 @pytest.mark.long

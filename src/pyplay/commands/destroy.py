@@ -10,7 +10,7 @@ from pyplay.run.project import Project
 from pyplay.run.request import Caller, RunRequest
 from pyplay.state.plan.model.basis import stale_reasons
 from pyplay.state.plan.model.steps import Basis, Plan
-from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
+from pyplay.state.recording.api import open_ledger, project_of, stack_of
 from pyplay.state.removal.api import DestroyOperation, open_destroy, refuse_stale
 
 

@@ -20,11 +20,16 @@ from pyplay.run.fleet import drifted_hosts
 from pyplay.run.project import Project
 from pyplay.run.status_notes import of_drift
 from pyplay.state.inspection.drift_check import DriftCheck
-from pyplay.state.recording.controller.done_commands import replacing_command_paths
-from pyplay.state.recording.controller.hosts import resolve_intents
-from pyplay.state.recording.controller.last_declared import is_given_up
-from pyplay.state.recording.controller.opening import key_problem, locks_of, open_ledger, stack_of
-from pyplay.state.recording.controller.refresh import Refresh
+from pyplay.state.recording.api import (
+    Refresh,
+    is_given_up,
+    key_problem,
+    locks_of,
+    open_ledger,
+    replacing_command_paths,
+    resolve_intents,
+    stack_of,
+)
 lazy from pyplay.state.removal.api import Remover
 
 

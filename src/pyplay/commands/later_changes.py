@@ -15,7 +15,7 @@ from pyplay.history.sharing import synchronize
 from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import ACTION
 from pyplay.resume.dry_run import Findings
-from pyplay.state.recording.controller.opening import open_ledger
+from pyplay.state.recording.api import open_ledger
 lazy from pyplay.run.project import Project
 
 _UNKNOWN = "so pyplay cannot check whether later runs changed the same hosts"

@@ -13,7 +13,7 @@ from pyplay.run.console import Console
 from pyplay.run.history_recording.command import CommandRecording
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.lockout.login_guard import UNDO, LoginGuard
-from pyplay.state.recording.controller.opening import open_ledger, uses_ledger
+from pyplay.state.recording.api import open_ledger, uses_ledger
 lazy from pyplay.commands.reverting import carry_out_undo
 lazy from pyplay.run.project import Project
 lazy from pyplay.scheduler.run import LoadedPlaybook

@@ -51,8 +51,7 @@ lazy from pyplay.state.plan.snapshot.capture import replaying
 lazy from pyplay.state.plan.snapshot.recorder import Recorder
 lazy from pyplay.state.plan.snapshot.supplied import inputs_digest
 lazy from pyplay.state.predict.controller import create_plan
-lazy from pyplay.state.recording.controller.opening import key_problem, open_ledger
-lazy from pyplay.state.recording.controller.sources import lost_sources
+lazy from pyplay.state.recording.api import key_problem, lost_sources, open_ledger
 lazy from pyplay.state.recording.edit.importing import record_existing
 lazy from pyplay.state.removal.api import Reverts, report_left_access
 

@@ -12,15 +12,18 @@ from pyplay.run.runs import start_workers
 from pyplay.run.worker_session import WorkerSession
 from pyplay.scheduler.context import Observer
 from pyplay.state.lifecycle.modes import regular_mode
-from pyplay.state.recording.controller.hosts import hosts_of, resolve_intents, review_machines
-from pyplay.state.recording.controller.opening import (
+from pyplay.state.recording.api import (
+    Recording,
+    RunScans,
+    forget_rebuilt,
+    hosts_of,
+    join_stack,
     open_ledger,
     project_of,
+    resolve_intents,
+    review_machines,
     stack_of,
 )
-from pyplay.state.recording.controller.rebuilt_hosts import forget_rebuilt
-from pyplay.state.recording.controller.recorded_runs import Recording, join_stack
-from pyplay.state.recording.controller.run_scans import RunScans
 from pyplay.state.removal.api import restricting_option
 lazy from pyplay.scheduler.run import LoadedPlaybook
 

@@ -17,7 +17,7 @@ lazy from pyplay.commands.unrecorded import OptionalLedgerWork, warning_of_unrec
 lazy from pyplay.run.pending_work.store import LedgerBackend
 lazy from pyplay.run.runs import Observing, Tracking, run_playbooks
 lazy from pyplay.scheduler.run import LoadedPlaybook
-lazy from pyplay.state.recording.controller.used_secrets import noting_secrets
+lazy from pyplay.state.recording.api import noting_secrets
 lazy from pyplay.tasks.run_mode import RunMode
 
 

@@ -17,7 +17,7 @@ from pyplay.run.project import Project
 from pyplay.run.request import Caller, RunRequest
 from pyplay.state.calls.direct_calls import add_recorded_host
 from pyplay.state.plan.render.approval import check_can_ask
-from pyplay.state.recording.controller.opening import open_ledger
+from pyplay.state.recording.api import open_ledger
 from pyplay.state.removal.api import DECLINED, UndoOperation
 
 

@@ -11,7 +11,7 @@ from pyplay.ledger.kinds.run import RunRecord, read_runs
 from pyplay.ledger.store.sql import Ledger
 from pyplay.report.shown import one_line
 from pyplay.state.plan.model.snapshot import CONTENT, LargeFile, SourceFile, records_of
-from pyplay.state.recording.controller.opening import check_key, check_workspace
+from pyplay.state.recording.api import check_key, check_workspace
 
 
 def revision_files(ledger: Ledger, name: str) -> dict[str, Any]:

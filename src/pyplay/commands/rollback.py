@@ -41,9 +41,7 @@ from pyplay.state.plan.file.overrides import absolute_options, request_of
 from pyplay.state.plan.model.snapshot import STAT
 from pyplay.state.plan.render.approval import check_can_ask
 from pyplay.state.plan.snapshot.revision import Revision, RevisionRecorder
-from pyplay.state.recording.controller.opening import check_key, check_workspace
-from pyplay.state.recording.controller.releases import Subject
-from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.recording.api import Subject, check_key, check_workspace, runs_by_stack
 from pyplay.state.removal.api import FAILED, Reverts, Share, shares_of
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 lazy from pyplay.history.rows import Playbook

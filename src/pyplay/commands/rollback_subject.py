@@ -20,8 +20,7 @@ from pyplay.ledger.kinds.run import RunRecord, amend
 from pyplay.ledger.location import is_other_project, ledger_key, ledger_location, root_of
 from pyplay.ledger.store.sql import Ledger, connect
 from pyplay.report.shown import join_names
-from pyplay.state.recording.controller.releases import Subject, newest_release, rollback_command, runs_after
-from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.recording.api import Subject, newest_release, rollback_command, runs_after, runs_by_stack
 lazy from pyplay.run.request import RunRequest
 
 _LIST_HINT = "`pyplay runs applied` lists the runs and their revisions"

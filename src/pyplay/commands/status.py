@@ -12,9 +12,7 @@ from pyplay.ledger.kinds.run import RunRecord, holders_of_running, read_runs
 from pyplay.ledger.store.sql import Ledger
 from pyplay.run.stack_names import playbooks_of_stack
 from pyplay.run.timeouts import without_hanging
-from pyplay.state.recording.controller.opening import open_ledger
-from pyplay.state.recording.controller.revisions import runs_by_stack
-from pyplay.state.recording.controller.sources import sources_digest, sources_of
+from pyplay.state.recording.api import open_ledger, runs_by_stack, sources_digest, sources_of
 lazy from pyplay.history.row_states import Document
 lazy from pyplay.run.project import Project
 

@@ -6,8 +6,7 @@ from pathlib import PurePath
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.revisions import add_contents, load_revision, playset_revision
-from pyplay.state.recording.controller.opening import open_ledger
-from pyplay.state.recording.controller.revisions import rolled_back, runs_by_stack
+from pyplay.state.recording.api import open_ledger, rolled_back, runs_by_stack
 lazy from pyplay.run.project import Project
 lazy from pyplay.state.apply.controller.progress import NewRevision
 lazy from pyplay.state.plan.model.records import Proposal

@@ -21,10 +21,7 @@ from pyplay.ledger.store.sql import Ledger
 from pyplay.run.timeouts import without_hanging
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
-from pyplay.state.recording.controller.hosts import hosts_of
-from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
-from pyplay.state.recording.controller.pending_work import LedgerWork
-from pyplay.state.recording.controller.used_secrets import noting_secrets
+from pyplay.state.recording.api import LedgerWork, hosts_of, noting_secrets, open_ledger, project_of, stack_of
 lazy from pyplay.run.project import Project
 lazy from pyplay.scheduler.iterator import PlayIterator
 lazy from pyplay.tasks.contract.messages import TaskResult

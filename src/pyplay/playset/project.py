@@ -55,7 +55,7 @@ from pyplay.report.masking import mask_texts
 from pyplay.report.shown import printable
 from pyplay.run.opening import open_quietly
 from pyplay.run.request import Caller, RunRequest
-from pyplay.state.recording.controller.opening import check_workspace, open_ledger
+from pyplay.state.recording.api import check_workspace, open_ledger
 lazy from pyplay.playset.endpoints import Endpoint
 
 WATCHING = "playset sync --watch"

@@ -17,7 +17,7 @@ from pyplay.playset.rollout.transitions import desire
 from pyplay.playset.sync.syncer import Syncer
 from pyplay.playset.text import Line, difference_line
 from pyplay.report.shown import join_names
-from pyplay.state.recording.controller.opening import check_workspace
+from pyplay.state.recording.api import check_workspace
 
 _DRY_RUN = Line("Dry run: nothing was changed.")
 

@@ -39,7 +39,7 @@ from pyplay.run.opening import open_quietly
 from pyplay.run.project import Project
 from pyplay.run.request import REQUEST_FIELDS
 from pyplay.run.status_notes import of_moves
-from pyplay.state.recording.controller.opening import check_workspace, open_ledger
+from pyplay.state.recording.api import check_workspace, open_ledger
 from pyplay.state.recording.edit import editing
 lazy from pyplay.commands.plan_and_apply import import_existing
 lazy from pyplay.state.recording.edit.importing import skipped_note

@@ -29,7 +29,7 @@ from pyplay.playset.preview import Destroy, pending_work
 from pyplay.playset.sync.jobs import application_directory
 from pyplay.playset.text import Line, history_lines, reconcile_lines, status_lines
 from pyplay.state.plan.render.plan_text import PlanText, pluralize
-from pyplay.state.recording.controller.opening import check_workspace
+from pyplay.state.recording.api import check_workspace
 lazy from pyplay.playset.project import Project
 
 _NOT_REFRESHED = unknown_changes_document("--no-refresh was given")

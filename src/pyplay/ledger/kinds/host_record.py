@@ -53,7 +53,7 @@ class Action(NamedTuple):
 
 
 class LastChange(NamedTuple):
-    """A run that is the last to have changed some task. See `state.recording.controller.last_changes`.
+    """A run that is the last to have changed some task. See `state.apply.controller.last_changes`.
 
     Attributes:
         run: The name of the run.

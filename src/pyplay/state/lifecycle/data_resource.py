@@ -19,7 +19,7 @@ from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.calls.examine import Finding
 from pyplay.state.plan.model.values import to_stored
 from pyplay.tasks.actions.base import ActionRefused
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.api import ItemRecorder
 
 
 def data_finding(recorder: ItemRecorder, args: ModuleOptions, *, replaces: bool, is_recreated: bool) -> Finding:

@@ -14,7 +14,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.model import Task
 from pyplay.state.lifecycle.regular_mode import RegularMode
-from pyplay.state.recording.worker.claiming import may_destroy, may_manage
+from pyplay.state.recording.worker.api import may_destroy, may_manage
 from pyplay.tasks.actions.base import Remote
 from pyplay.tasks.context import RemoteRequest, TaskContext
 from pyplay.tasks.interception import InterceptedRemote

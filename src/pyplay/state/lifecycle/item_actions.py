@@ -14,10 +14,10 @@ from pyplay.base.source.shapes import Result, Variables
 from pyplay.language.playbook.lifecycle.rules import Trigger
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.lifecycle import triggers
-from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.state.recording.worker.api import steps_of
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import ItemResult, TaskResult
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.api import ItemRecorder
 
 
 class StopError(Exception):

@@ -38,15 +38,14 @@ from pyplay.state.lifecycle.condition_checks import run_checks
 from pyplay.state.lifecycle.data_resource import data_finding
 from pyplay.state.lifecycle.item_actions import ItemActions, StopError
 from pyplay.state.plan.model.replacements import CREATE_FIRST
-from pyplay.state.recording.worker.item_recorder import KNOWN_FINDING, ItemRecorder
-from pyplay.state.recording.worker.task_recorder import RecordedTask
+from pyplay.state.recording.worker.api import KNOWN_FINDING, ItemRecorder, RecordedTask
 from pyplay.tasks.actions.base import NO_JOB_KEY, ActionRefused
 from pyplay.tasks.contract.values import author_failure
 from pyplay.tasks.keywords import flag
 from pyplay.tasks.parts import ItemParts, RemoteCall, RunAttempts, RunItem, SendCall
 from pyplay.tasks.run_mode import REGULAR_MODE, RunnableTask
 from pyplay.tasks.task_run import TaskRun
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import LedgerView
 
 # This asks a third-party module that replaces its resource to create the new one first.
 _CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}

@@ -21,9 +21,7 @@ from pyplay.base.source.vault import VaultSecrets
 from pyplay.ledger.location import Files, default_stack, ledger_key, ledger_location
 from pyplay.ledger.model import Key, LedgerEntry
 from pyplay.ledger.store.sql import connect
-from pyplay.state.recording.worker.claiming import machine_behind
-from pyplay.state.recording.worker.protected_calls import check_unprotected
-from pyplay.state.recording.worker.protection import RULE, Protections
+from pyplay.state.recording.worker.api import RULE, Protections, check_unprotected, machine_behind
 from pyplay.tasks.actions.base import ActionRefused
 from pyplay.tasks.gate import Gate
 from pyplay.tasks.keywords import flag

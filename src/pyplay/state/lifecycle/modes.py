@@ -8,8 +8,7 @@ from collections.abc import Sequence
 
 lazy from pyplay.state.lifecycle.guard_mode import GuardMode
 lazy from pyplay.state.lifecycle.regular_mode import RegularMode
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
-lazy from pyplay.state.recording.worker.task_reads import ReadLoggingMode
+lazy from pyplay.state.recording.worker.api import LedgerView, ReadLoggingMode
 lazy from pyplay.tasks.run_mode import RunMode
 
 

@@ -10,7 +10,7 @@ from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
 lazy from pyplay.state.lifecycle.item_rules import with_rules
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import LedgerView
 
 
 class RegularMode(RunMode):

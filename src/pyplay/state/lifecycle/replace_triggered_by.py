@@ -19,10 +19,10 @@ from pyplay.language.templating.unknowns.value import unknown_in
 from pyplay.ledger.resources.model import Change
 from pyplay.scheduler.graph.references import triggering_tasks
 from pyplay.state.plan.model.replacements import Replacement, Watch
-from pyplay.state.recording.worker.claiming import may_manage
+from pyplay.state.recording.worker.api import may_manage
 lazy from pyplay.language.templating.templar import Templar
 lazy from pyplay.scheduler.graph.lineage import Lineage
-lazy from pyplay.state.recording.worker.rule_records import RuleRecords
+lazy from pyplay.state.recording.worker.api import RuleRecords
 
 
 class _FiredWatch(NamedTuple):

@@ -24,16 +24,13 @@ from pyplay.state.calls.secrecy import holds_secret
 from pyplay.state.plan.model.conditions import any_of
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.values import to_stored
-from pyplay.state.recording.worker.attachments import Attachments, steps_of
-from pyplay.state.recording.worker.claiming import may_destroy
-from pyplay.state.recording.worker.protected_calls import check_unprotected
+from pyplay.state.recording.worker.api import Attachments, check_unprotected, may_destroy, steps_of
 from pyplay.tasks.actions.base import Remote
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.interception import intercepted
 from pyplay.tasks.keywords import delegate_of, environment_of, first_false, flag, timeout_of
 from pyplay.tasks.parts import RemoteCall, SendCall
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import ItemRecorder, LedgerView
 lazy from pyplay.tasks.context import RemoteRequest, TaskContext, TaskVariables
 lazy from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.tasks.run_mode import RunnableTask

@@ -12,4 +12,6 @@ Suppose that an apply runs a task that writes `/etc/motd` on web1:
    For the file of a skipped task, it compares with what `first_reading` found before the apply.
 
 Removals later act on these records, so they must not claim too much.
+
+Other packages import only `api`, `worker.api`, and the subcommands in `edit`.
 """

@@ -35,11 +35,8 @@ from pyplay.state.inspection.observed import forget_observed
 from pyplay.state.lockout.login_guard import WARN, LoginGuard
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal
 from pyplay.state.plan.model.steps import Plan
-from pyplay.state.recording.controller.last_declared import outdated_removals
-from pyplay.state.recording.controller.opening import check_stack, check_workspace
-from pyplay.state.recording.controller.rebuilt_hosts import forget_rebuilt
-from pyplay.state.recording.controller.rollout_recorder import latest_rollouts
-from pyplay.state.recording.worker.protection import RULE, check_removals, refuse
+from pyplay.state.recording.api import check_stack, check_workspace, forget_rebuilt, latest_rollouts, outdated_removals
+from pyplay.state.recording.worker.api import RULE, check_removals, refuse
 from pyplay.state.removal.common.batches import RemovalBatch, Schedule, batch_notes, combined
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.common.existing import ExistingResources, check_names

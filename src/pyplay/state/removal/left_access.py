@@ -23,7 +23,7 @@ from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import Basis, Plan
-from pyplay.state.recording.controller.opening import open_ledger
+from pyplay.state.recording.api import open_ledger
 from pyplay.state.removal.common.access import grants_access
 from pyplay.state.removal.common.batches import current_schedule
 from pyplay.state.removal.common.dispositions import FORCE, describe, forced, own_disposition

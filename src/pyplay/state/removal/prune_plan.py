@@ -22,8 +22,8 @@ from pyplay.run.console import Console
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.steps import Basis, HostStatus, Plan
 from pyplay.state.plan.render.access_lines import controls_access
-from pyplay.state.recording.controller.last_declared import LastDeclared
-from pyplay.state.recording.worker.protection import check_removals, refuse
+from pyplay.state.recording.api import LastDeclared
+from pyplay.state.recording.worker.api import check_removals, refuse
 from pyplay.state.removal.common.existing import check_names
 from pyplay.state.removal.common.suggested_commands import existing_command, suspects_note
 from pyplay.state.removal.execute.actions import with_actions

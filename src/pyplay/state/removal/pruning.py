@@ -25,8 +25,7 @@ from pyplay.scheduler.batch import Batch
 from pyplay.state.calls.direct_calls import OpenPlay
 from pyplay.state.inspection.observed import forget_files
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_machine, by_scope
-from pyplay.state.recording.controller.last_declared import LastDeclared
-from pyplay.state.recording.controller.pending_work import pending_store
+from pyplay.state.recording.api import LastDeclared, pending_store
 from pyplay.state.removal.common.batches import RemovalBatch, Schedule
 from pyplay.state.removal.common.dispositions import describe, unless_superseded
 from pyplay.state.removal.common.needs import needs_of
@@ -41,7 +40,7 @@ from pyplay.state.removal.orphans.memberships import is_still_revoked
 from pyplay.state.removal.rolling_prune import reversible, with_pending
 lazy from pyplay.scheduler.run import LoadedPlaybook
 lazy from pyplay.state.lockout.login_guard import LoginGuard
-lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.recording.api import Recording
 lazy from pyplay.state.removal.execute.remover import Remover
 
 

@@ -28,8 +28,7 @@ from pyplay.state.plan.render.host_names import host_groups
 from pyplay.state.plan.render.plan_text import pluralize
 from pyplay.state.plan.render.removals_document import orphans_document
 from pyplay.state.plan.render.removals_text import cause_lines, totals_text, write_removals
-from pyplay.state.recording.controller.opening import locks_of
-from pyplay.state.recording.controller.recovery import recover
+from pyplay.state.recording.api import locks_of, recover
 from pyplay.state.removal.common.batches import playbook_rollouts
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.removal_handlers import with_playbooks

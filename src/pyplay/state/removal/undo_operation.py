@@ -27,17 +27,17 @@ from pyplay.run.project import Project
 from pyplay.scheduler.rollout import Rollout
 from pyplay.state.lockout.login_guard import LoginGuard
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal
-from pyplay.state.recording.controller.pending_work import loaded_tasks
-from pyplay.state.recording.controller.releases import rollback_command
-from pyplay.state.recording.controller.rollout_recorder import rollouts_of
-from pyplay.state.recording.controller.undone_runs import (
+from pyplay.state.recording.api import (
+    loaded_tasks,
     record_restored,
     record_undone,
     restored_task,
     restored_tasks,
+    rollback_command,
+    rollouts_of,
     undone_hosts,
 )
-from pyplay.state.recording.worker.protection import check_removals, refuse
+from pyplay.state.recording.worker.api import check_removals, refuse
 from pyplay.state.removal.common.batches import combined, playbook_rollouts
 from pyplay.state.removal.common.dispositions import keep_needed, keeps_change
 from pyplay.state.removal.common.suggested_commands import PRE_POST_OPTION

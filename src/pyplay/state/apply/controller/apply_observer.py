@@ -50,7 +50,7 @@ from pyplay.state.plan.model.reports import key_of, task_place
 from pyplay.state.plan.model.steps import WHOLE_TASK, HostStatus, Plan, Step, Verdict
 from pyplay.state.plan.render.contradictions import halting_result
 from pyplay.state.plan.snapshot.replay_keys import ReplayOnly, UnrecordedQuestion
-from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.state.recording.worker.api import steps_of
 from pyplay.tasks.contract.executor import StoppedTask
 from pyplay.tasks.contract.messages import Round, TaskResult
 lazy from pyplay.run.project import Project

@@ -27,7 +27,7 @@ from pyplay.ledger.model import CONTROLLER
 from pyplay.scheduler.selection import refreshes_inventory
 from pyplay.state.plan.model.steps import Plan
 from pyplay.state.plan.snapshot.replay import Replay, disputed_lines
-from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.state.recording.worker.api import steps_of
 from pyplay.tasks.contract.comparison import ComparisonRound
 from pyplay.tasks.contract.messages import Round, TaskResult
 lazy from pyplay.run.project import Project

@@ -8,18 +8,20 @@ from pyplay.ledger.kinds.host_record import edit_records, no_longer_rebuilt
 from pyplay.ledger.locks import now
 from pyplay.ledger.model import Transaction
 from pyplay.scheduler.context import Observer
+from pyplay.state.apply.controller.command_files import CommandFiles
 from pyplay.state.apply.controller.progress import ApplyFeature
-from pyplay.state.recording.controller.applied_actions import AppliedActions
-from pyplay.state.recording.controller.command_files import CommandFiles
-from pyplay.state.recording.controller.first_reading import read_unchecked
-from pyplay.state.recording.controller.first_scans import FirstScans
-from pyplay.state.recording.controller.rebuilt_hosts import findings_of_rebuilt
-from pyplay.state.recording.controller.refresh import Refresh
-from pyplay.state.recording.controller.reversals import AppliedReversals
-from pyplay.state.recording.controller.step_signatures import StepSignatures
-from pyplay.state.recording.controller.unread_trees import UnreadTrees
-from pyplay.state.recording.controller.vanished import forget_vanished
-from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.state.apply.controller.unread_trees import UnreadTrees
+from pyplay.state.apply.controller.vanished import forget_vanished
+from pyplay.state.recording.api import (
+    AppliedActions,
+    AppliedReversals,
+    FirstScans,
+    Refresh,
+    StepSignatures,
+    findings_of_rebuilt,
+    read_unchecked,
+)
+from pyplay.state.recording.worker.api import steps_of
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 from pyplay.tasks.contract.messages import TaskResult
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from pyplay.report.shown import join_names
 lazy from pyplay.language.playbook.model import Task
-lazy from pyplay.state.recording.worker.attachments import Attachments
+lazy from pyplay.state.recording.worker.api import Attachments
 lazy from pyplay.tasks.contract.messages import TaskResult
 
 _MAX_PATHS = 10

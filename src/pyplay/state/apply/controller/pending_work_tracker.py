@@ -39,21 +39,20 @@ from pyplay.run.pending_work.store import PendingStore
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.stack_names import playbook_name
 from pyplay.state.plan.model.steps import Verdict
-from pyplay.state.recording.controller.pending_work import (
+from pyplay.state.recording.api import (
     discard_ended_units,
     loaded_tasks,
     pending_store,
     tasks_to_load,
 )
-from pyplay.state.recording.worker.attachments import reads_of, steps_of
-from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.state.recording.worker.api import contacts_host, reads_of, steps_of
 from pyplay.tasks.contract.messages import Round, TaskResult
 lazy from pyplay.run.console import Console
 lazy from pyplay.run.project import Project
 lazy from pyplay.scheduler.iterator import PlayIterator
 lazy from pyplay.scheduler.run import LoadedPlaybook
 lazy from pyplay.state.apply.controller.apply_observer import ApplyObserver
-lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.recording.api import Recording
 lazy from pyplay.tasks.contract.executor import StoppedTask
 
 

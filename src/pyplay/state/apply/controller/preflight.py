@@ -32,7 +32,7 @@ from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.forecast import OPAQUE, Effect, Forecast
 from pyplay.state.plan.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.state.plan.snapshot.replay import Replay
-from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.state.recording.worker.api import steps_of
 from pyplay.tasks.contract.comparison import COMPARISON, Comparison, ComparisonRound, Mismatch
 from pyplay.tasks.contract.messages import Round, TaskResult
 lazy from pyplay.scheduler.context import RunContext

@@ -35,7 +35,7 @@ lazy from pyplay.state.apply.controller.apply_observer import ApplyObserver
 lazy from pyplay.state.apply.controller.stale_plan import ApplyRecording
 lazy from pyplay.state.inspection.baseline_update import BaselineUpdate
 lazy from pyplay.state.plan.snapshot.revision import Revision
-lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.recording.api import Recording
 
 
 class NewRevision(NamedTuple):

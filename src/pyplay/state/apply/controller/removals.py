@@ -38,7 +38,7 @@ from pyplay.state.removal.api import (
 )
 from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.state.apply.controller.apply_observer import ApplyObserver
-lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.recording.api import Recording
 
 
 class Removals(ApplyFeature):

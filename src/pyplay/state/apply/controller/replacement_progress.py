@@ -2,8 +2,7 @@
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import stable_address
-from pyplay.state.recording.worker.attachments import steps_of
-from pyplay.state.recording.worker.trigger_history import TriggerHistory
+from pyplay.state.recording.worker.api import TriggerHistory, steps_of
 lazy from pyplay.language.playbook.model import Task
 lazy from pyplay.state.plan.model.replacements import Replacement
 lazy from pyplay.tasks.contract.messages import TaskResult

@@ -21,8 +21,7 @@ from pyplay.state.apply.controller.progress import ApplyFeature, NewRevision
 from pyplay.state.apply.controller.removals import BatchPrune, Removals
 from pyplay.state.plan.model.removals import Removal
 from pyplay.state.plan.model.steps import HostStatus
-from pyplay.state.recording.controller.releases import rollback_command
-from pyplay.state.recording.controller.revisions import expire_revisions
+from pyplay.state.recording.api import expire_revisions, rollback_command
 from pyplay.state.removal.api import EARLY, LATE, Remover, Reverts, Slot, run_in_order
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 from pyplay.tasks.contract.messages import Round, TaskResult

@@ -31,9 +31,8 @@ from pyplay.state.plan.model.approvals import Approvals
 from pyplay.state.plan.model.steps import Plan
 from pyplay.state.plan.render.secret_diffs import note_secret_files
 from pyplay.state.plan.snapshot.replay import Replay
-from pyplay.state.recording.controller.pending_work import loads_among
-from pyplay.state.recording.controller.recorded_runs import Recording
-from pyplay.state.recording.worker.task_reads import ReadLoggingMode
+from pyplay.state.recording.api import Recording, loads_among
+from pyplay.state.recording.worker.api import ReadLoggingMode
 from pyplay.state.removal.api import FAILED, Reverts
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 lazy from pyplay.scheduler.run import LoadedPlaybook

@@ -26,23 +26,25 @@ from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.store.sql import Ledger
 from pyplay.ledger.store.trimming import trim
 from pyplay.report.shown import printable
+from pyplay.state.apply.controller.last_changes import LastChanges
 from pyplay.state.plan.model.basis import changes_by_others, planned_hosts, stale_reasons
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import Basis, Plan
-from pyplay.state.recording.controller.hosts import hosts_of, resolve_intents
-from pyplay.state.recording.controller.last_changes import LastChanges
-from pyplay.state.recording.controller.last_declared import outdated_removals
-from pyplay.state.recording.controller.opening import (
+from pyplay.state.recording.api import (
+    Recording,
     check_key,
+    hosts_of,
+    join_stack,
     locks_of,
+    lost_sources,
     open_ledger,
+    outdated_removals,
     project_of,
+    resolve_intents,
     stack_of,
+    tasks_to_load,
     uses_ledger,
 )
-from pyplay.state.recording.controller.pending_work import tasks_to_load
-from pyplay.state.recording.controller.recorded_runs import Recording, join_stack
-from pyplay.state.recording.controller.sources import lost_sources
 lazy from pyplay.run.project import Project
 
 

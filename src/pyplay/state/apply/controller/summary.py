@@ -14,12 +14,12 @@ from pyplay.state.apply.worker.task_checks import CAUSED_BY_PLAYBOOK
 from pyplay.state.plan.model.steps import HostStatus, Plan, Step
 from pyplay.state.plan.render.contradictions import CONTRADICTION
 from pyplay.state.plan.render.plan_text import NO_CHANGES, pluralize, with_actions
-from pyplay.state.recording.controller.hosts import hosts_of
+from pyplay.state.recording.api import hosts_of
 from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.language.inventory.model import Inventory
 lazy from pyplay.run.project import Project
 lazy from pyplay.state.apply.controller.apply_observer import ApplyObserver
-lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.recording.api import Recording
 
 _MAX_NAMED_TASKS = 6
 _CHANGES_BY_VERB = {

@@ -14,11 +14,11 @@ from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import PyplayError
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.calls.protocol import observing_call
-from pyplay.state.recording.worker.claiming import machine_behind
+from pyplay.state.recording.worker.api import machine_behind
 from pyplay.tasks.file_watch import FileWatch
 from pyplay.tasks.hand_over import LINUX
 from pyplay.tasks.remote import TaskRemote
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.api import ItemRecorder
 
 _END_SECONDS = 15  # the script may have rebooted the host, or changed its network
 

@@ -28,16 +28,13 @@ from pyplay.state.apply.observe.script_watch import watching_script
 from pyplay.state.apply.observe.watch_report import ChangedFile, WatchReport, parse_report
 from pyplay.state.calls.secrecy import holds_secret
 from pyplay.state.plan.render.access_lines import controls_access
-from pyplay.state.recording.worker.attachments import Attachments, LedgerNotes
-from pyplay.state.recording.worker.claim_metadata import naming_fields
-from pyplay.state.recording.worker.claiming import Claimant
+from pyplay.state.recording.worker.api import Attachments, Claimant, LedgerNotes, naming_fields
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.contract.messages import FileChange, TaskResult
 from pyplay.tasks.file_watch import FileWatch
 from pyplay.tasks.parts import ItemParts, RunAction
 from pyplay.tasks.remote import TaskRemote
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import ItemRecorder, LedgerView
 
 _MAX_DIFF_SIZE = 1 << 17  # if `max_diff_size` is larger or unlimited
 

@@ -24,7 +24,7 @@ from pyplay.state.plan.model.steps import Call, Step, Verdict
 from pyplay.state.plan.model.values import may_become
 from pyplay.state.plan.render.contradictions import describe_mismatch, edited_lines, has_same_state
 from pyplay.state.predict.worker.probes import without_uncertain_values
-from pyplay.state.recording.worker.item_recorder import ItemRecorder
+from pyplay.state.recording.worker.api import ItemRecorder
 from pyplay.tasks.item_outcome import HaltError
 from pyplay.tasks.parts import RECHECK, RemoteCall, SendCall
 

@@ -44,8 +44,7 @@ from pyplay.state.plan.model.removals import Status
 from pyplay.state.plan.model.steps import Ending, Expectation, HostStatus, Step, Transfer, Verdict
 from pyplay.state.plan.model.values import differences, to_stored
 from pyplay.state.plan.snapshot.observations import is_clock_read_again, is_made_by_lookup
-from pyplay.state.recording.worker.holding import HELD
-from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
+from pyplay.state.recording.worker.api import HELD, ItemRecorder, contacts_host
 from pyplay.tasks.actions.base import ActionCall, ActionFailed, ActionRefused
 from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract import outcome

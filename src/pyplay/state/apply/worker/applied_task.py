@@ -34,9 +34,7 @@ from pyplay.state.lifecycle.item_rules import ItemRules
 from pyplay.state.lifecycle.triggers import TaskRunFactory
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.render.contradictions import halting_result
-from pyplay.state.recording.worker.attachments import Attachments, notes_of, steps_of
-from pyplay.state.recording.worker.item_recorder import contacts_host
-from pyplay.state.recording.worker.task_recorder import TaskRecorder
+from pyplay.state.recording.worker.api import Attachments, TaskRecorder, contacts_host, notes_of, steps_of
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.outcome import without_internal_keys
 from pyplay.tasks.contract.uncertainty import Upcoming
@@ -49,7 +47,7 @@ lazy from pyplay.state.apply.observe.task_watch import TaskWatch
 lazy from pyplay.state.apply.worker.stopped_hosts import LostReads
 lazy from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
 lazy from pyplay.state.plan.model.approvals import Approvals
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import LedgerView
 
 
 class AppliedTask(TaskHooks):

@@ -30,7 +30,7 @@ from pyplay.state.apply.worker.task_checks import ApplyOptions, compared_plan
 from pyplay.state.apply.worker.unlisted_removals import UnlistedRemovals
 from pyplay.state.plan.model.approvals import Approvals
 from pyplay.state.plan.model.steps import Plan
-from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.state.recording.worker.api import contacts_host
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract.comparison import ComparisonRound
 from pyplay.tasks.contract.messages import Round
@@ -38,7 +38,7 @@ from pyplay.tasks.contract.uncertainty import UncheckedRound
 from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import LedgerView
 
 
 class ApplyMode(RunMode):

@@ -45,7 +45,7 @@ from pyplay.state.plan.model.values import differences, is_known, to_stored
 from pyplay.state.plan.render.arguments import SUBJECTS
 from pyplay.state.plan.render.plan_text import pluralize
 from pyplay.state.plan.snapshot.replay_keys import ReplayOnly, UnrecordedQuestion
-from pyplay.state.recording.worker.item_recorder import contacts_host, replay_key_name
+from pyplay.state.recording.worker.api import contacts_host, replay_key_name
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.keywords import FalseCondition, delegate_of, first_false
 from pyplay.tasks.loops import evaluate_loop, has_loop

@@ -31,7 +31,7 @@ from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.render.contradictions import halting_result
 from pyplay.state.plan.snapshot.extra_files import plugin_source
 from pyplay.state.predict.worker.probes import content_diffs
-from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
+from pyplay.state.recording.worker.api import ItemRecorder, contacts_host
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.context import RemoteRequest, TaskContext
 from pyplay.tasks.contract.comparison import COMMANDS, DEVICE_STATE, DOUBT, MAY_SAVE, REPLACED, REQUESTS

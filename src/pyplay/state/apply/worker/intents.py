@@ -25,13 +25,12 @@ from pyplay.ledger.machine_records import recording_transaction
 from pyplay.ledger.resources.model import Resource, text_digest
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.plan.model.steps import Call, Step, Verdict
-from pyplay.state.recording.worker.claiming import may_manage
+from pyplay.state.recording.worker.api import may_manage
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.lookahead.guard import is_ahead
 from pyplay.tasks.parts import RemoteCall
 from pyplay.tasks.task_run import NO_GATE
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import ItemRecorder, LedgerView
 lazy from pyplay.tasks.lookahead.pipelines import CallPosition
 
 _CALLS_PER_WRITE = 32  # the files of a tree whose intents share one wait for the disk

@@ -14,7 +14,7 @@ from pyplay.language.templating.read_hook import Call
 from pyplay.ledger.model import CONTROLLER
 from pyplay.state.plan.snapshot.extra_files import strings_in
 from pyplay.state.plan.snapshot.own_writes import writing
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.api import ItemRecorder
 lazy from pyplay.tasks.actions.base import ActionCall
 lazy from pyplay.tasks.parts import RunAction
 

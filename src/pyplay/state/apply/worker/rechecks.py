@@ -16,7 +16,7 @@ from pyplay.ledger.resources.model import Resource
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.calls.read_ahead import ExpectedCall, ReadAhead, may_read_ahead
 from pyplay.state.plan.model.steps import Step, Verdict
-from pyplay.state.recording.worker.item_recorder import uses_result
+from pyplay.state.recording.worker.api import uses_result
 from pyplay.tasks.item_run import ItemRun
 from pyplay.tasks.lookahead.early_answers import is_settled_by_check_mode
 from pyplay.tasks.parts import RemoteCall

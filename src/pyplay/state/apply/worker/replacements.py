@@ -8,7 +8,7 @@ from pyplay.state.plan.model.removals import RemovalAnswer, Status
 from pyplay.state.plan.model.replacements import CREATE_FIRST, SPREAD_FROM
 from pyplay.state.plan.model.steps import Step, Verdict
 lazy from pyplay.state.lifecycle.item_rules import ItemRules
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.api import ItemRecorder
 lazy from pyplay.state.removal.execute.remove_replaced import remove_replaced
 
 

@@ -9,8 +9,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import Result
 from pyplay.language.playbook.model import Task
 from pyplay.state.plan.model.values import to_stored
-from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
-from pyplay.state.recording.worker.task_recorder import RecordedTask
+from pyplay.state.recording.worker.api import ItemRecorder, RecordedTask, contacts_host
 from pyplay.tasks.actions.base import ActionCall
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract import outcome

@@ -14,11 +14,10 @@ from pyplay.ledger.resources.model import Change, Resource, kind_name, resource_
 from pyplay.state.calls.examine import Finding, Terms, examine
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.values import differences, is_known, to_stored
-from pyplay.state.recording.worker.claiming import may_destroy, may_manage
-from pyplay.state.recording.worker.protection import destruction_of
+from pyplay.state.recording.worker.api import destruction_of, may_destroy, may_manage
 from pyplay.tasks.parts import RemoteCall
 lazy from pyplay.state.plan.model.approvals import Approvals
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.api import ItemRecorder
 
 
 class UnlistedRemovals:

@@ -31,7 +31,7 @@ from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.state import Frame, HostState, Phase
 from pyplay.state.apply.worker.plan_exemption import IN_HOSTVARS
 from pyplay.state.plan.model.steps import Plan
-from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.state.recording.worker.api import steps_of
 from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, UncheckedRound
 

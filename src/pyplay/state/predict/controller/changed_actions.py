@@ -19,7 +19,7 @@ from pyplay.run.project import Project
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.overview import DroppedAction, MovedAction
 from pyplay.state.plan.model.steps import Plan, Step, Verdict
-from pyplay.state.recording.controller.applied_actions import AppliedActions, is_action
+from pyplay.state.recording.api import AppliedActions, is_action
 from pyplay.state.removal.api import restricting_option
 lazy from pyplay.state.predict.controller.guards import Guards
 

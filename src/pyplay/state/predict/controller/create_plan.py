@@ -55,26 +55,28 @@ from pyplay.state.predict.worker.forecast_log import ForecastLog
 from pyplay.state.predict.worker.lookups import planned_in_scheduler
 from pyplay.state.predict.worker.modes import plan_mode
 from pyplay.state.predict.worker.outside_calls import OutsideCalls
-from pyplay.state.recording.controller.applied_actions import AppliedActions
-from pyplay.state.recording.controller.hosts import resolve_intents, review_machines
-from pyplay.state.recording.controller.ledger_recorder import MachineTracker
-from pyplay.state.recording.controller.opening import (
+from pyplay.state.recording.api import (
+    AppliedActions,
+    MachineTracker,
+    StepSignatures,
     check_stack,
+    ended_units,
+    git_of,
+    in_ledger,
     is_new_workspace,
+    latest_rollouts,
+    loads_among,
     open_ledger,
+    pending_store,
     project_of,
+    resolve_intents,
+    review_machines,
+    sources_of,
     stack_of,
     uses_ledger,
+    warn_of_drift,
 )
-from pyplay.state.recording.controller.pending_work import ended_units, in_ledger, loads_among, pending_store
-from pyplay.state.recording.controller.plan_drift import warn_of_drift
-from pyplay.state.recording.controller.rollout_recorder import latest_rollouts
-from pyplay.state.recording.controller.sources import sources_of
-from pyplay.state.recording.controller.step_signatures import StepSignatures
-from pyplay.state.recording.git import git_of
-from pyplay.state.recording.worker.holding import Holding
-from pyplay.state.recording.worker.ledger_view import LedgerView
-from pyplay.state.recording.worker.protection import check_tasks, refuse
+from pyplay.state.recording.worker.api import Holding, LedgerView, check_tasks, refuse
 from pyplay.state.removal.api import Trace, check_options, with_removals
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 lazy from pyplay.scheduler.run import LoadedPlaybook

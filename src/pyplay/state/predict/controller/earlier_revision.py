@@ -25,7 +25,7 @@ from pyplay.run.project import Project
 from pyplay.run.request import Caller
 from pyplay.state.plan.model.snapshot import LISTING, STAT, Failure, records_of
 from pyplay.state.plan.snapshot.revision import Revision, RevisionRecorder
-from pyplay.state.recording.controller.opening import open_ledger
+from pyplay.state.recording.api import open_ledger
 
 _STATE_DIRECTORY = ".pyplay"  # the first apply creates this directory
 _OPTIONS_OF_REVISION = ("playbooks", "inventory", "extra_vars", "module_path", "become", "become_user", "become_method")

@@ -28,7 +28,7 @@ from pyplay.language.playbook.model import Task
 from pyplay.resume.journal import names_set_by
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.traits import PLAY_HOSTS
-from pyplay.state.recording.worker.attachments import reads_of
+from pyplay.state.recording.worker.api import reads_of
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.includes import INCLUDES
 

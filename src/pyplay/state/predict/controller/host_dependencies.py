@@ -25,7 +25,7 @@ from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.scheduler.meta import BATCH_ACTIONS
 from pyplay.state.plan.model.steps import Verdict
-from pyplay.state.recording.worker.attachments import NO_VARIABLE_READS, steps_of
+from pyplay.state.recording.worker.api import NO_VARIABLE_READS, steps_of
 from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.scheduler.batch import Batch
 lazy from pyplay.scheduler.iterator import PlayIterator

@@ -36,7 +36,7 @@ from pyplay.state.predict.controller.planned_rollouts import PlannedRollouts
 from pyplay.state.predict.controller.uncertainties import Uncertainties
 from pyplay.state.predict.worker.controller_files import ControllerFiles
 from pyplay.state.predict.worker.withholding import Withholding
-from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.state.recording.worker.api import steps_of
 from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
 lazy from pyplay.state.predict.controller.plan_builder import PlanBuilder

@@ -26,10 +26,10 @@ from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.resume.journal import names_set_by
 from pyplay.state.plan.model.steps import Expectation, Plan, Step, Verdict
 from pyplay.state.predict.controller.guards import Guard, Guards
-from pyplay.state.recording.controller.reversals import PlannedReversals
-from pyplay.state.recording.worker.attachments import Signature, steps_of
+from pyplay.state.recording.api import PlannedReversals
+from pyplay.state.recording.worker.api import Signature, steps_of
 from pyplay.tasks.contract.messages import TaskResult
-lazy from pyplay.state.recording.controller.step_signatures import StepSignatures
+lazy from pyplay.state.recording.api import StepSignatures
 
 
 class _Origin(NamedTuple):

@@ -21,11 +21,8 @@ from pyplay.state.plan.model.overview import PlannedPlay
 from pyplay.state.plan.model.reports import reports_of
 from pyplay.state.plan.model.steps import Basis, HostPlan, Plan, Skipped, Step, Verdict
 from pyplay.state.predict.controller.host_dependencies import Dependency, HostDependencies, HostTasks
-from pyplay.state.recording.controller.revisions import runs_by_stack
-from pyplay.state.recording.controller.sources import sources_digest
-from pyplay.state.recording.worker.known_claims import KnownClaims
-from pyplay.state.recording.worker.round_reads import RoundReads
-from pyplay.state.recording.worker.seen_machines import SeenMachines
+from pyplay.state.recording.api import runs_by_stack, sources_digest
+from pyplay.state.recording.worker.api import KnownClaims, RoundReads, SeenMachines
 lazy from pyplay.run.project import Project
 
 

@@ -12,7 +12,7 @@ from pyplay.tasks.contract.comparison import COMMANDS, REQUESTS
 lazy from pyplay.plugins.network.device import Device
 lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 lazy from pyplay.state.predict.worker.removed_lines import RemovedLines
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.api import ItemRecorder
 lazy from pyplay.tasks.actions.base import ActionCall
 
 

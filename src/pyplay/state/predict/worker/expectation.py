@@ -34,7 +34,7 @@ from pyplay.state.predict.worker.predicted_results import ResultShape, facts_cha
 from pyplay.state.predict.worker.present_values import present_result, with_loop_variables
 from pyplay.state.predict.worker.previewer import Preview
 from pyplay.state.predict.worker.reevaluation import Outcome, Reach, Reevaluation, facts_of
-from pyplay.state.recording.worker.claiming import may_destroy
+from pyplay.state.recording.worker.api import may_destroy
 lazy from pyplay.state.predict.worker.item_probe import ItemProbe
 
 

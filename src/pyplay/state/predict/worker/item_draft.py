@@ -22,8 +22,7 @@ from pyplay.state.predict.worker.effects import Effects
 from pyplay.state.predict.worker.forecast_log import variables_of
 from pyplay.state.predict.worker.predicted_results import ResultShape
 from pyplay.state.predict.worker.present_values import value_before
-from pyplay.state.recording.worker.claiming import may_destroy
-from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.state.recording.worker.api import contacts_host, may_destroy
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.facts import facts_as_variables
 from pyplay.tasks.keywords import lenient_flag

@@ -43,7 +43,7 @@ from pyplay.state.predict.worker.removed_lines import RemovedLines
 from pyplay.state.predict.worker.simulation import ExpectedWork, simulate
 from pyplay.state.predict.worker.temporary_paths import TemporaryPaths
 from pyplay.state.predict.worker.transfer_probe import probe_transfer
-from pyplay.state.recording.worker.item_recorder import ItemRecorder, uses_result
+from pyplay.state.recording.worker.api import ItemRecorder, uses_result
 from pyplay.tasks.actions import fetch
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.contract.comparison import UNWRITTEN_BACKUP

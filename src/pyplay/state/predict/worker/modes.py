@@ -3,8 +3,7 @@
 from collections.abc import Mapping
 
 lazy from pyplay.state.predict.worker.plan_mode import PlanMode
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
-lazy from pyplay.state.recording.worker.task_reads import ReadLoggingMode
+lazy from pyplay.state.recording.worker.api import LedgerView, ReadLoggingMode
 lazy from pyplay.tasks.run_mode import RunMode
 
 

@@ -14,14 +14,14 @@ from pyplay.state.predict.worker.lookups import planned_result
 from pyplay.state.predict.worker.outside_calls import OutsideCalls
 from pyplay.state.predict.worker.planned_task import PlannedTask, TaskSetup
 from pyplay.state.predict.worker.watched_task import WatchedTask
-from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.state.recording.worker.api import contacts_host
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.contract.uncertainty import PlanRound
 from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import LedgerView
 
 
 class PlanMode(RunMode):

@@ -49,8 +49,7 @@ from pyplay.state.predict.worker.shown_arguments import with_shown_arguments
 from pyplay.state.predict.worker.signatures import signature_of
 from pyplay.state.predict.worker.undecided_step import leave_undecided, undecided_step
 from pyplay.state.predict.worker.variable_files import VariableFiles
-from pyplay.state.recording.worker.attachments import Signature
-from pyplay.state.recording.worker.item_recorder import contacts_host, replay_key_name
+from pyplay.state.recording.worker.api import Signature, contacts_host, replay_key_name
 from pyplay.tasks.actions.base import ActionCall, ActionFailed
 from pyplay.tasks.actions.registry import action_of
 from pyplay.tasks.contract import outcome

@@ -30,15 +30,14 @@ from pyplay.state.plan.model.replacements import CREATE_FIRST, Replacement
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY
-from pyplay.state.recording.worker.claiming import ABSENT_STATES
-from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.state.recording.worker.api import ABSENT_STATES, contacts_host
 from pyplay.state.removal.replacements.contents import effect_of_removing
 from pyplay.tasks.parts import ItemParts, RunAttempts
 lazy from pyplay.state.lifecycle.replace_triggered_by import triggered_replacement, watches_of
 lazy from pyplay.state.predict.worker.item_probe import ItemProbe
 lazy from pyplay.state.predict.worker.planned_conditions import PlannedConditions
 lazy from pyplay.state.predict.worker.probes import Classification
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import LedgerView
 
 
 class PlannedLifecycle:

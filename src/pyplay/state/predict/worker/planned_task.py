@@ -33,9 +33,7 @@ from pyplay.state.predict.worker.planned_variables import PlannedVariables
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.state.predict.worker.present_values import with_loop_variables
 from pyplay.state.predict.worker.withholding import Withholding
-from pyplay.state.recording.worker.attachments import Attachments, steps_of
-from pyplay.state.recording.worker.item_recorder import contacts_host
-from pyplay.state.recording.worker.task_recorder import TaskRecorder
+from pyplay.state.recording.worker.api import Attachments, TaskRecorder, contacts_host, steps_of
 from pyplay.tasks.contract import outcome
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.uncertainty import EXPECTS_CHANGE, MAY_NOT_CHANGE, PlanRound, Uncertainty
@@ -43,7 +41,7 @@ from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.item_run import ItemRun
 from pyplay.tasks.loops import Loop
 from pyplay.tasks.task_run import TaskHooks, TaskRun
-lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.api import LedgerView
 
 _SUMMARY_KEYS = ("changed", "skipped", "warnings", "deprecations")
 

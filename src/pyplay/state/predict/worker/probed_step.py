@@ -34,7 +34,7 @@ from pyplay.state.predict.worker.probes import (
     without_uncertain_values,
 )
 from pyplay.state.predict.worker.simulation import ExpectedWork
-from pyplay.state.recording.worker.item_recorder import uses_result
+from pyplay.state.recording.worker.api import uses_result
 from pyplay.tasks.predictions import LACKS
 lazy from pyplay.state.predict.worker.item_draft import ItemDraft
 

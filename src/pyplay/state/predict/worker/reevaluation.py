@@ -23,7 +23,7 @@ from pyplay.state.plan.model.traits import restarts
 from pyplay.state.predict.worker.forecast_log import unlisted_files_of
 from pyplay.state.predict.worker.previewer import Preview, Previewer, is_read_outdated, may_appear
 from pyplay.state.predict.worker.probes import has_new_source
-from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.state.recording.worker.api import contacts_host
 from pyplay.tasks.arguments import render_arguments
 from pyplay.tasks.loops import evaluate_loop
 lazy from pyplay.state.predict.worker.item_probe import ItemProbe

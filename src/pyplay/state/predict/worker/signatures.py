@@ -31,9 +31,7 @@ from pyplay.scheduler.graph.expressions import analyze_text
 from pyplay.state.plan.model import traits
 from pyplay.state.plan.model.steps import Expectation, Step, Verdict
 from pyplay.state.plan.model.values import to_stored
-from pyplay.state.recording.worker.attachments import Signature
-from pyplay.state.recording.worker.claiming import may_destroy
-from pyplay.state.recording.worker.item_recorder import ItemRecorder, contacts_host
+from pyplay.state.recording.worker.api import ItemRecorder, Signature, contacts_host, may_destroy
 from pyplay.tasks.item_run import ItemRun
 from pyplay.tasks.remote import TaskRemote
 

@@ -10,7 +10,7 @@ from pyplay.state.plan.model.forecast import (
 from pyplay.state.plan.model.steps import CONTROLLER, Transfer
 from pyplay.state.predict.worker.controller_files import ControllerFiles
 lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
-lazy from pyplay.state.recording.worker.item_recorder import ItemRecorder
+lazy from pyplay.state.recording.worker.api import ItemRecorder
 lazy from pyplay.tasks.actions.base import ActionCall
 
 

@@ -25,7 +25,7 @@ from pyplay.state.plan.model.read_only_tasks import is_declared
 from pyplay.state.plan.model.steps import CONTROLLER, Step, Undecided, Verdict
 from pyplay.state.plan.model.values import to_stored
 from pyplay.state.predict.worker.predicted_results import PREDICTED_RESULT_KEY, altered_facts
-from pyplay.state.recording.worker.item_recorder import contacts_host
+from pyplay.state.recording.worker.api import contacts_host
 from pyplay.tasks.keywords import notifications_of
 lazy from pyplay.plugins.network.commands import only_shows
 lazy from pyplay.state.predict.worker.item_draft import ItemDraft

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from pyplay.base.dataclass import replace
 from pyplay.language.templating.scope import Scope
 from pyplay.language.variables.read_watch import host_of, watched
-from pyplay.state.recording.worker.attachments import Attachments, VariableReads
+from pyplay.state.recording.worker.api import Attachments, VariableReads
 lazy from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.tasks.run_mode import RunnableTask
 lazy from pyplay.tasks.task_run import TaskRun

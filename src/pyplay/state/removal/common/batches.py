@@ -26,7 +26,7 @@ from pyplay.scheduler.play_run import without_omitted
 from pyplay.scheduler.render import Renderer, without_effects
 from pyplay.scheduler.rollout import Rollout, order_hosts, rollout_of
 from pyplay.state.plan.model.removals import Disposition, Removal, by_machine
-from pyplay.state.recording.controller.rollout_recorder import manages_resources
+from pyplay.state.recording.api import manages_resources
 from pyplay.state.removal.common.order import RemovalOrder
 lazy from pyplay.run.project import Project
 

@@ -27,7 +27,7 @@ from pyplay.state.removal.execute.in_batches import RemovalWorkers
 from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.run.pending_work.store import PendingStore
 lazy from pyplay.scheduler.run import LoadedPlaybook
-lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.recording.api import Recording
 lazy from pyplay.state.removal.common.batches import RemovalBatch
 lazy from pyplay.state.removal.execute.remover import Remover
 

@@ -27,7 +27,7 @@ from pyplay.run.project import Project
 from pyplay.scheduler.iterator import PlayIterator
 from pyplay.state.lifecycle.modes import regular_mode
 from pyplay.state.plan.model.removals import Removal
-from pyplay.state.recording.controller.pending_work import pending_store
+from pyplay.state.recording.api import pending_store
 from pyplay.state.removal.common.batches import HostTask, RemovalBatch
 from pyplay.state.removal.execute.handler_variables import HandlerVariables
 from pyplay.state.removal.execute.in_batches import CarryOut, in_batches
@@ -37,7 +37,7 @@ from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.execute.removal_work import RemovalWork
 from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.scheduler.run import LoadedPlaybook
-lazy from pyplay.state.recording.controller.recorded_runs import Recording
+lazy from pyplay.state.recording.api import Recording
 lazy from pyplay.state.removal.execute.remover import Remover
 
 type FindPlaybooks = Callable[[], Sequence[str]]

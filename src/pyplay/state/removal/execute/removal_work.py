@@ -16,7 +16,7 @@ from pyplay.run.pending_work.store import PendingStore
 from pyplay.state.plan.model.removals import Removal, by_scope
 from pyplay.state.plan.render.removals_document import pending_work_document
 from pyplay.state.plan.render.removals_text import pending_work_lines
-from pyplay.state.recording.controller.pending_work import discard_ended_units, loaded_tasks, tasks_to_load
+from pyplay.state.recording.api import discard_ended_units, loaded_tasks, tasks_to_load
 lazy from pyplay.state.removal.execute.remover import Remover
 
 

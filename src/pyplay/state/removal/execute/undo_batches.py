@@ -21,7 +21,7 @@ from pyplay.scheduler.graph_run.targets import TaskNeeds
 from pyplay.scheduler.iterator import PlayIterator
 from pyplay.scheduler.rollout import Rollout
 from pyplay.state.plan.model.removals import Disposition, Removal, by_machine
-from pyplay.state.recording.controller.rollout_recorder import unfinished_of
+from pyplay.state.recording.api import unfinished_of
 from pyplay.state.removal.common.batches import HostTask, RemovalBatch, Schedule, batch_notes
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.suggested_commands import PRE_POST_OPTION

@@ -21,7 +21,7 @@ from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.ledger.resources.model import ResourceId
 from pyplay.state.plan.model.removals import Removal
 from pyplay.state.plan.model.steps import Verdict
-from pyplay.state.recording.controller.read_records import ReadRecord
+from pyplay.state.recording.api import ReadRecord
 from pyplay.state.removal.orphans.doubts import CONSTANTS
 from pyplay.state.removal.orphans.evidence import Reason
 from pyplay.state.removal.orphans.experiment import NO_KEY

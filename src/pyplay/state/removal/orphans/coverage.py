@@ -19,12 +19,11 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import HostPlan, Plan, Step
-from pyplay.state.recording.controller.last_declared import LastDeclared
-from pyplay.state.recording.controller.read_records import ReadRecord, ReadRecords, task_digest
+from pyplay.state.recording.api import LastDeclared, ReadRecord, ReadRecords, task_digest
 from pyplay.state.removal.orphans.evidence import Evidence, Reason
 from pyplay.state.removal.orphans.missing_inputs import InputComparison, MissingInputs
 from pyplay.state.removal.orphans.trace import Evaluation, Trace, entered_by
-lazy from pyplay.state.recording.git import Git
+lazy from pyplay.state.recording.api import Git
 lazy from pyplay.state.removal.execute.remover import Remover
 lazy from pyplay.state.removal.orphans.loaded_tasks import LoadedTasks
 lazy from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts

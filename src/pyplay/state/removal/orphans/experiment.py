@@ -25,7 +25,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import reports_of
 from pyplay.state.plan.model.steps import Expectation, HostPlan, Plan, Step, Verdict
-from pyplay.state.recording.controller.revisions import runs_by_stack
+from pyplay.state.recording.api import runs_by_stack
 from pyplay.state.removal.orphans.trace import Evaluation, Trace
 from pyplay.state.removal.orphans.uncertain_tasks import TaskWithDoubt, doubt_of_step
 lazy from pyplay.state.removal.orphans.coverage import PlanCoverage

@@ -13,7 +13,7 @@ from pyplay.language.playbook.compile import compile_handlers, role_handlers
 from pyplay.language.playbook.include_walk import IncludeWalk
 from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.language.playbook.walk import tasks_of
-from pyplay.state.recording.controller.read_records import project_reads
+from pyplay.state.recording.api import project_reads
 lazy from pyplay.run.project import Project
 
 INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)

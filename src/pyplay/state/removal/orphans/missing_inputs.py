@@ -38,10 +38,9 @@ from pyplay.language.inventory.parsers import is_program
 from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.store.sql import Ledger
 from pyplay.scheduler.graph.profiles import names_set_by
-from pyplay.state.recording.controller.read_records import ReadRecord, portable, project_reads
-from pyplay.state.recording.controller.sources import missing_sources
+from pyplay.state.recording.api import ReadRecord, missing_sources, portable, project_reads
 lazy from pyplay.run.project import Project
-lazy from pyplay.state.recording.git import Git
+lazy from pyplay.state.recording.api import Git
 lazy from pyplay.state.removal.orphans.trace import Trace
 
 _MUST_EXIST = {

@@ -28,7 +28,7 @@ from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.state.removal.common.retention import FUTURE_RUN
 from pyplay.state.removal.orphans.evidence import Reason
 lazy from pyplay.state.plan.model.steps import Step
-lazy from pyplay.state.recording.controller.read_records import ReadRecord
+lazy from pyplay.state.recording.api import ReadRecord
 lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
 lazy from pyplay.state.removal.orphans.uncertain_tasks import TaskWithDoubt
 

@@ -21,7 +21,7 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Change, ResourceId
 from pyplay.state.plan.model.steps import Step
-from pyplay.state.recording.worker.protection import RULE as PREVENT_DESTROY
+from pyplay.state.recording.worker.api import RULE as PREVENT_DESTROY
 from pyplay.state.removal.common.needs import needs_of, users_of
 from pyplay.state.removal.common.retention import PlannedResources, stable_task_of
 from pyplay.state.removal.orphans.evidence import Evidence, Ruling, ruling_on

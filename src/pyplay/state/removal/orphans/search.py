@@ -19,8 +19,7 @@ from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.basis import hosts_by_scope, planned_hosts
 from pyplay.state.plan.model.removals import Advice, Disposition, Orphans, Removal
 from pyplay.state.plan.model.steps import Basis, Plan, Verdict
-from pyplay.state.recording.controller.last_declared import ClaimId
-from pyplay.state.recording.git import git_of
+from pyplay.state.recording.api import ClaimId, git_of
 from pyplay.state.removal.common.access import grants_access
 from pyplay.state.removal.common.batches import current_schedule
 from pyplay.state.removal.common.existing import ExistingResources

@@ -17,7 +17,7 @@ from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.language.playbook.sections import Section
 from pyplay.state.plan.model.steps import Plan, Verdict
-from pyplay.state.recording.worker.attachments import NO_READS, TaskReads, reads_of, steps_of
+from pyplay.state.recording.worker.api import NO_READS, TaskReads, reads_of, steps_of
 lazy from pyplay.run.project import Project
 lazy from pyplay.scheduler.batch import Batch
 lazy from pyplay.tasks.contract.messages import TaskResult

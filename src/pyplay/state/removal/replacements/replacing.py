@@ -31,9 +31,8 @@ from pyplay.state.plan.model.removals import Disposition, Removal, by_scope
 from pyplay.state.plan.model.replacements import CREATE_FIRST, SPREAD_FROM, Replacement
 from pyplay.state.plan.model.reports import claimant_of, key_of
 from pyplay.state.plan.model.steps import Basis, Plan, Step, Verdict
-from pyplay.state.recording.worker.item_recorder import contacts_host
-from pyplay.state.recording.worker.protection import RULE as PREVENT_DESTROY
-from pyplay.state.recording.worker.protection import Protections, refuse
+from pyplay.state.recording.worker.api import RULE as PREVENT_DESTROY
+from pyplay.state.recording.worker.api import Protections, contacts_host, refuse
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.execute.actions import with_actions

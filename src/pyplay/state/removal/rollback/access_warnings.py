@@ -7,7 +7,7 @@ from pyplay.ledger.model import SECRET_TEXT
 from pyplay.report.shown import join_names
 from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.removal.common.dispositions import describe
-lazy from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.state.recording.api import Goal
 
 _ACCOUNTS = ("user", "group")
 

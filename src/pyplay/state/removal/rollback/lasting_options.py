@@ -19,7 +19,7 @@ from pyplay.state.calls.direct_calls import DirectCallFailure, call_hosts
 from pyplay.state.calls.direct_mode import DirectAccess
 from pyplay.state.calls.examine import Terms, examine
 from pyplay.state.removal.common.retention import stable_task_of
-lazy from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.state.recording.api import Goal
 lazy from pyplay.state.removal.execute.remover import Remover
 
 

@@ -24,7 +24,7 @@ from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.common.retention import stable_task_of
 from pyplay.state.removal.execute.reading import read_states
 lazy from pyplay.ledger.store.sql import Ledger
-lazy from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.state.recording.api import Goal
 lazy from pyplay.state.removal.execute.remover import Remover
 lazy from pyplay.state.removal.rollback.revision_plan import RevisionPlan
 

@@ -27,11 +27,8 @@ from pyplay.report.shown import join_names
 from pyplay.run.console import Console
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.plan.model.steps import Plan, Step
-from pyplay.state.recording.controller.hosts import resolve_intents
-from pyplay.state.recording.controller.net_changes import Goal, NetChanges
-from pyplay.state.recording.controller.releases import Subject
-from pyplay.state.recording.worker.holding import Holding, Revert, Roles, file_of
-from pyplay.state.recording.worker.protection import RULE, check_removals
+from pyplay.state.recording.api import Goal, NetChanges, Subject, resolve_intents
+from pyplay.state.recording.worker.api import RULE, Holding, Revert, Roles, check_removals, file_of
 from pyplay.state.removal.common.batches import Schedule, current_schedule
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.actions import with_actions

@@ -20,9 +20,8 @@ from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.reports import action_digest, key_of
 from pyplay.state.plan.model.steps import Plan, Step, Verdict
 from pyplay.state.plan.model.values import is_known
-from pyplay.state.recording.controller.net_changes import Goal
-from pyplay.state.recording.controller.releases import digest_of
-from pyplay.state.recording.worker.holding import HELD, NAMED, file_of
+from pyplay.state.recording.api import Goal, digest_of
+from pyplay.state.recording.worker.api import HELD, NAMED, file_of
 lazy from pyplay.run.project import Project
 
 _UNKNOWN = sentinel("_UNKNOWN")

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pyplay.language.playbook.action_table import traits_of
 lazy from pyplay.ledger.kinds.run import RunRecord
-lazy from pyplay.state.recording.controller.releases import Subject
+lazy from pyplay.state.recording.api import Subject
 
 
 class Share(NamedTuple):

@@ -19,11 +19,11 @@ from pyplay.language.playbook.addresses import Address
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.state.plan.model.removals import Disposition, Removal, by_machine
-from pyplay.state.recording.worker.holding import at_and_above, file_of
+from pyplay.state.recording.worker.api import at_and_above, file_of
 from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.execute.notified_handlers import read_by_handlers
 from pyplay.state.removal.rolling_prune import IN_USE_UNTIL_RESTART
-lazy from pyplay.state.recording.controller.net_changes import Goal
+lazy from pyplay.state.recording.api import Goal
 lazy from pyplay.state.removal.common.batches import Schedule
 lazy from pyplay.state.removal.rollback.revision_plan import RevisionPlan
 

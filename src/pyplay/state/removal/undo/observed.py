@@ -13,7 +13,7 @@ from pyplay.ledger.model import PLAIN_TEXT, ChangeRecord, Claim, Key, Observatio
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.removals import Disposition, Removal
-from pyplay.state.recording.controller.undone_runs import restored_task
+from pyplay.state.recording.api import restored_task
 
 RESTORE_FILES_OPTION = "--restore-files"
 _MAX_LISTED = 20

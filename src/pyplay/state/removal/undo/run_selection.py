@@ -18,7 +18,7 @@ from pyplay.report.shown import join_names
 from pyplay.run.opening import open_quietly
 from pyplay.run.project import Project
 from pyplay.run.request import Caller, RunRequest
-from pyplay.state.recording.controller.opening import open_ledger, project_of, stack_of
+from pyplay.state.recording.api import open_ledger, project_of, stack_of
 from pyplay.state.removal.undo.resource_undo import changes_among
 
 _LIST_HINT = "specify a run ID; `pyplay runs applied` lists them"

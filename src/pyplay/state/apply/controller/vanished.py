@@ -22,7 +22,7 @@ from pyplay.ledger.selection import Entries
 from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import Plan
-from pyplay.state.recording.controller.last_declared import LastDeclared
+from pyplay.state.recording.api import LastDeclared
 
 
 def forget_vanished(ledger: Ledger, stack: str, plan: Plan, missing: Iterable[Key]) -> None:

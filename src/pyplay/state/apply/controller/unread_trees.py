@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection
 from pyplay.ledger.kinds.host_record import Edit, HostRecord
 from pyplay.state.calls.transfers import is_transfer
 from pyplay.state.plan.model.steps import Verdict
-from pyplay.state.recording.worker.attachments import steps_of
+from pyplay.state.recording.worker.api import steps_of
 lazy from pyplay.tasks.contract.messages import TaskResult
 
 _SECRET = "(secret)"  # noqa: S105  # shown in place of one
