@@ -12,13 +12,8 @@ Suppose that a site's file is removed from `/etc/nginx/conf.d`:
 6. `notified_handlers` finds that the task reloaded nginx when it made the file, and `removal_handlers` does so again.
    `actions` adds `after_destroy`.
 
-`in_batches` has the scheduler repeat steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers. For an
-undo, `dry_run` first checks that those can run, and `undo_batches` adds the `pre_tasks` and `post_tasks` of a rolling
-play.
-
-A `Removal` is `gone` if its host has nothing left to revert. Its `former` has the attributes to restore, and is None
-for a deletion. It is `existing` if the resource existed before the first apply. `matched_by` then has the role, task or
-pattern that selects it, or "" for its exact key. A host answers with a `RemovalAnswer`: `DONE`, `GONE` (nothing to do),
-`LEFT` (it declines) or `FAILED`. The first two count as `is_complete`. A rolling play "drains" a host by taking it out
-of service in its `pre_tasks`. Those and the `post_tasks` are the play's "sections".
+`in_batches` has the scheduler repeat steps 2 to 6 for each batch of hosts. `partial_runs` runs the handlers, with
+`handler_variables` and a `handler_report`.
+For an undo, `dry_run` first checks that those can run, and `undo_batches` adds the `pre_tasks` and `post_tasks` of a
+rolling play.
 """
