@@ -153,7 +153,7 @@ def _completed_changes(
             after=after,
             needs=intent.entry.needs,
             secret=tuple({name for record in planned for name in record.entry.secret}),
-            kept=_undo_data(ledger, intent, matching, after),
+            undo_data=_undo_data(ledger, intent, matching, after),
         )
         tainted = any(record.entry.tainted for record in planned)
         yield Report(key=key, claim=claim, resource=resource, tainted=tainted)

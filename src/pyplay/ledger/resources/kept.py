@@ -136,9 +136,10 @@ def merge_undo_data(older: UndoData, newer: UndoData) -> UndoData:
         kept["new_label"] = newer["new_label"]
     if "altered" in newer:
         kept["altered"] = dict(merged_or_latest(older.get("altered", {}) | newer["altered"], newer["altered"]))
-    for name in "users", "owners":
-        if newer_users := newer.get(name):
-            kept[name] = sorted({*older.get(name, ()), *newer_users})
+    if users := newer.get("users"):
+        kept["users"] = sorted({*older.get("users", ()), *users})
+    if owners := newer.get("owners"):
+        kept["owners"] = sorted({*older.get("owners", ()), *owners})
     if "edits" in older and "edits" in newer:
         kept["edits"] = list(dict.fromkeys((*older["edits"], *newer["edits"])))[:_MAX_EDITS]
     return kept

@@ -73,7 +73,15 @@ def test_a_record_without_a_tag_is_not_stored_as_something_else() -> None:
 def test_every_class_that_a_record_holds_has_a_tag() -> None:
     kinds = [*RECORDS.values(), *(part for parts in PARTS.values() for part in parts.values())]
     names = {kind.__name__ for kind in kinds} | {"Any", "Mapping", "None", "Sequence", "SourceMap"}
-    names |= {"Attributes", "JsonObject", "ModuleOptions", "PlanDocument", "ResultView", "Variables"}  # mappings
+    names |= {
+        "Attributes",
+        "JsonObject",
+        "ModuleOptions",
+        "PlanDocument",
+        "ResultView",
+        "UndoData",
+        "Variables",
+    }  # mappings
     names.add("Overview")  # `write_proposal` leaves it to the document
     for kind in kinds:
         for field, annotation in inspect.get_annotations(kind).items():

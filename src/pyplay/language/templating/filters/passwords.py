@@ -12,8 +12,8 @@ lazy import ctypes
 lazy from random import Random
 
 lazy import bcrypt
-lazy import passlib.hash
-lazy from passlib.utils import handlers
+lazy import passlib.hash  # pyright: ignore[reportMissingTypeStubs]
+lazy from passlib.utils import handlers  # pyright: ignore[reportMissingTypeStubs]
 
 from pyplay.base.blocking import require_thread
 from pyplay.base.dataclass import dataclass

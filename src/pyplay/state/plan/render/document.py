@@ -371,14 +371,12 @@ def _resource(
         "implied": resource.implied,
         "attributes": [],
     }
-    loses_content = (
-        has_ledger and resource.undo_data.get("content") is False
-    )  # the old content cannot be saved for undo
+    loses_content = has_ledger and resource.undo_data.get("content") is False
     exists_now = resource.before is not None  # nothing is lost with what an earlier step creates
     if exists_now and resource.id.kind == "path" and (resource.change is Change.REMOVE or loses_content):
         described["loss"] = _loss(resource, has_ledger=has_ledger)
-        if described["loss"]["undoable"] and resource.undo_data.get("loss"):
-            described["irreversible"] = resource.undo_data["loss"]
+        if described["loss"]["undoable"] and (loss := resource.undo_data.get("loss")):
+            described["irreversible"] = loss
     elif (exists_now or "loss" in resource.undo_data) and has_ledger and (reason := why_irreversible(resource)):
         described["irreversible"] = reason
     elif has_ledger and lacks_undo and resource.changes:

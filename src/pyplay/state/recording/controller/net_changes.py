@@ -177,9 +177,8 @@ def _chains(
     chains: dict[Key, list[ChangeRecord]] = {}
     for change in changes:
         key = change.entry.key
-        is_undone = key in entries and is_before(
-            entries[key].run, change.entry.run
-        )  # an undo has restored an older entry
+        # An undo restores an older entry.
+        is_undone = key in entries and is_before(entries[key].run, change.entry.run)
         if is_undone:
             continue
         chain = chains.setdefault(key, [])

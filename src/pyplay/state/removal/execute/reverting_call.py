@@ -7,7 +7,7 @@ call that made it.
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, cast
 
 from pyplay.base.source.shapes import ModuleOptions
 from pyplay.ledger.model import ENVIRONMENT, Unreadable
@@ -111,9 +111,10 @@ class RevertingCall:
     def _known(self, former: Attributes) -> dict[str, Any]:
         """Return those of the `former` attributes whose values are known."""
         known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
+        texts = cast("Mapping[str, object]", self._undo_data)
         for name in self._kind.saved:  # the ledger has only the digest of such a value, and the undo data its text
             digest = known.pop(name, None)
-            saved = self._undo_data.get(name)
+            saved = texts.get(name)
             if isinstance(saved, str) and text_digest(saved) == digest:
                 known[name] = saved
         return known
