@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 SOURCE = Path(__file__).parents[1] / "src"
-OLDER_SYNTAX = ("pyplay.remote", "pyplay.tasks.ansible_core.playbook", "pyplay.plugins.api.ansible.")
+OLDER_SYNTAX = ("pyplay.remote", "pyplay.tasks.ansible_core.playbook")
 FILES = {".".join(path.relative_to(SOURCE).with_suffix("").parts): path for path in sorted(SOURCE.rglob("*.py"))}
 TEXTS = {name.removesuffix(".__init__"): path.read_text() for name, path in FILES.items() if not name.startswith(OLDER_SYNTAX)}  # fmt: skip
 RECORD_CLASS = re.compile(r"^\s*@dataclass|^\s*class \w+(\[.*\])?\(.*(NamedTuple|TypedDict)", re.MULTILINE)

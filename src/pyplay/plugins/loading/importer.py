@@ -17,7 +17,7 @@ from contextlib import contextmanager
 from functools import partial
 from importlib.machinery import SourceFileLoader
 from pathlib import Path
-from types import CodeType, ModuleType
+from types import CodeType, LazyImportType, ModuleType
 from typing import Any
 
 from pyplay.base.diagnostics.libraries import ABSENT
@@ -335,6 +335,8 @@ def _import_shim(name: str) -> ModuleType | None:
 
 def _is_exported(name: str, value: object) -> bool:
     """Whether plugins see this member of a shim. They get a submodule only as their run's copy."""
+    if isinstance(value, LazyImportType):
+        return False
     is_submodule = isinstance(value, ModuleType) and value.__name__.startswith(api.__name__)
     return not is_submodule and (name in _EXPORTED_PRIVATE_NAMES or not name.startswith("_"))
 

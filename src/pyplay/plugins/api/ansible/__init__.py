@@ -1,6 +1,7 @@
 """The `ansible` package of plugins. Each file here is the module of the same name: to offer one more, add a file.
 
-Every run gets its own copy of a module, with the file's public names (see `loading.importer`). A file may also define:
+Every run gets its own copy of a module, with the file's public names (see `loading.importer`). A `lazy` import
+is for annotations only, and plugins do not see it. A file may also define:
 
 - `members_for(run)`, which returns further members, such as those that depend on the run's settings.
 - `BUILTINS` and `builtin_members(name)`: the submodules that stand for ansible-core's own plugins, and their members.

@@ -1,24 +1,17 @@
 """The settings under their Ansible names, and the object `config`."""
 
-from __future__ import annotations
-
 import os
 import re
 import string
 import tempfile
 from functools import cache
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from pyplay.language.playbook.action_table import SHORT_NAMES
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.ansible.module_utils.parsing.convert_bool import BOOLEANS_TRUE
 from pyplay.plugins.api.ansible.utils.fqcn import add_internal_fqcns
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.plugins.api.run import PluginRun
-
+lazy from pyplay.plugins.api.run import PluginRun
 
 MODULE_NO_JSON = tuple(add_internal_fqcns(("command", "shell", "raw")))
 MODULE_REQUIRE_ARGS = tuple(add_internal_fqcns(("command", "shell", "raw", "script")))

@@ -1,15 +1,9 @@
 """The options of the command line."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from pyplay.plugins.api.command_line import command_line
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def members_for(run: PluginRun) -> Mapping[str, object]:

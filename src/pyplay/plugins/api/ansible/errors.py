@@ -9,14 +9,10 @@ FilterError
         └── AnsibleUndefinedVariable
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.language.templating.filters.errors import FilterError
-
-if TYPE_CHECKING:
-    from pyplay.base.source.shapes import Result
+lazy from pyplay.base.source.shapes import Result
 
 
 class AnsibleError(FilterError):

@@ -1,7 +1,5 @@
 """Rendering templates, and the marks of trust."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from jinja2 import Environment

@@ -1,7 +1,5 @@
 """What `ansible.netcommon.persistent` imports. That connection loads here, and its tasks go to ansible-core."""
 
-from __future__ import annotations
-
 from typing import Any, NoReturn
 
 from pyplay.plugins.api.ansible.errors import AnsibleError

@@ -4,11 +4,10 @@ The plugin works on a copy of what the earlier sources have defined. What it has
 plugin that fails changes nothing, and a plan can store the result.
 """
 
-from __future__ import annotations
-
 import os
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable, Mapping
 
 from pyplay.base.source import inputs
 from pyplay.base.source.text import SourceMap, Trusted
@@ -18,9 +17,6 @@ from pyplay.language.inventory.model import LOCALHOST_NAMES, Inventory
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.inventory_values import closed
 from pyplay.plugins.api.members import PRIORITY, Group, Host
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
 
 
 def _unchanged(value: Any) -> Any:

@@ -1,18 +1,12 @@
 """A group of the inventory."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from pyplay.language.inventory.model import INVALID_IN_GROUP_NAMES
 from pyplay.plugins.api.members import Group as Group
 from pyplay.plugins.api.members import InventoryObjectType as InventoryObjectType
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def to_safe_group_name(

@@ -1,17 +1,12 @@
 """The order of groups, and their variables."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Iterable, Mapping
 
 from pyplay.base.source.combining import combine_layers
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.plugins.api.members import Group
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.members import Group
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def sort_groups(groups: Iterable[Group]) -> list[Group]:

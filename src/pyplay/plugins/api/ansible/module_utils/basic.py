@@ -2,8 +2,6 @@
 
 # pyright: reportUnknownVariableType=false
 
-from __future__ import annotations
-
 from pyplay.base.diagnostics.libraries import install_advice
 from pyplay.plugins.api.ansible.module_utils.common.text.converters import *
 from pyplay.remote.ansible.module_utils.common.collections import is_iterable as is_iterable

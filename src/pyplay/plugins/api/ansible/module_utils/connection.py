@@ -2,15 +2,11 @@
 
 # pyright: basic
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Self
+lazy from collections.abc import Callable
 
 from pyplay.remote.ansible.module_utils import connection
 from pyplay.remote.ansible.module_utils.connection import ConnectionError as ConnectionError  # noqa: A004
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 class SocketPath(str):  # noqa: SLOT000  # a str cannot have slots

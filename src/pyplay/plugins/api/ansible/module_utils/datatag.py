@@ -1,7 +1,5 @@
 """Types, without the marks on their values."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,13 +1,8 @@
 """Registering and masking the run's secrets."""
 
-from __future__ import annotations
+lazy from collections.abc import Iterable, Mapping
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def members_for(run: PluginRun) -> Mapping[str, object]:

@@ -1,7 +1,5 @@
 """JSON for the values that plugins handle."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from datetime import date, time

@@ -2,12 +2,10 @@
 
 # ruff: noqa: PTH118  # pathlib would normalize the paths
 
-from __future__ import annotations
-
 import json
 import os
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import yaml
 
@@ -20,9 +18,7 @@ from pyplay.base.source.yaml import load_text
 from pyplay.language.templating.lookups.base import LookupFailed
 from pyplay.language.templating.lookups.search import find_file
 from pyplay.plugins.api.ansible.errors import AnsibleError, AnsibleFileNotFound, AnsibleParserError
-
-if TYPE_CHECKING:
-    from pyplay.language.templating.lookups.base import LookupCall
+lazy from pyplay.language.templating.lookups.base import LookupCall
 
 
 class DataLoader:

@@ -1,7 +1,5 @@
 """Quotes around text."""
 
-from __future__ import annotations
-
 from pyplay.base.source.splitter import unquote
 
 

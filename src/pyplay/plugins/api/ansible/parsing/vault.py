@@ -1,8 +1,7 @@
 """Encrypting and decrypting, and the ciphertext of values that were encrypted."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.source import vault
@@ -10,10 +9,6 @@ from pyplay.base.source.vault import VaultText, is_vault_text
 from pyplay.language.templating.vault_values import DecryptedText
 from pyplay.plugins.api.ansible.errors import AnsibleVaultError
 from pyplay.plugins.api.text import to_bytes, to_text
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
 
 HEADER = b"$ANSIBLE_VAULT"
 

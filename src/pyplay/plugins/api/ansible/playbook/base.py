@@ -1,7 +1,5 @@
 """What plays, roles and tasks have in common."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any, ClassVar
 

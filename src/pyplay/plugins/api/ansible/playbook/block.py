@@ -1,7 +1,5 @@
 """A block."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,7 +1,5 @@
 """A play."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.language.playbook.keywords import INHERITED

@@ -1,7 +1,5 @@
 """A role."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.plugins.api.ansible.playbook.base import ModelView

@@ -1,15 +1,11 @@
 """The base of all plugins."""
 
-from __future__ import annotations
-
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Mapping
 
 from pyplay.base.source.prefixes import short_name
 from pyplay.plugins.api.plugin_options import PluginOptions
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 class AnsiblePlugin:

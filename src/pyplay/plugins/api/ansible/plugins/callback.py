@@ -3,8 +3,6 @@
 Real callback plugins get the full class from `plugins.callbacks`.
 """
 
-from __future__ import annotations
-
 import difflib
 import json
 from typing import Any

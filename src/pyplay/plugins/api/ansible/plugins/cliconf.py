@@ -1,17 +1,13 @@
 """The base of cliconf plugins, which know how to read and change a platform's configuration."""
 
-from __future__ import annotations
-
 import functools
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
+lazy from collections.abc import Callable
 
 from pyplay.base.source.shapes import is_list
 from pyplay.plugins.api.ansible.errors import AnsibleConnectionFailure, AnsibleError
 from pyplay.plugins.api.resolved_options import ResolvedOptions
 from pyplay.plugins.api.text import to_bytes
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
 
 
 def enable_mode(method: Callable[..., Any]) -> Callable[..., Any]:

@@ -1,15 +1,11 @@
 """The modules of ansible-core's filters. Each has all of pyplay's."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Mapping
 
 from pyplay.language.templating.filters.registry import FILTERS
 from pyplay.plugins.api.text import boolean
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 class FilterModule:

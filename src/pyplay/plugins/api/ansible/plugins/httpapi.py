@@ -1,7 +1,5 @@
 """The base of httpapi plugins, which know how to log in to a platform's API and how to send it a request."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 from typing import Any
 

@@ -1,10 +1,9 @@
 """The loaders, with which a plugin finds, lists and calls other plugins."""
 
-from __future__ import annotations
-
 import sys
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable, Iterator, Mapping
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -16,14 +15,9 @@ from pyplay.plugins.api.ansible.errors import AnsiblePluginRemovedError
 from pyplay.plugins.api.ansible.plugins.action import MODULE_ACTIONS, builtin_action
 from pyplay.plugins.api.ansible.plugins.lookup import LookupObject
 from pyplay.transport.connection.kinds import WINDOWS_COLLECTIONS
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-
-    from pyplay.base.diagnostics.model import Diagnostic
-    from pyplay.language.templating.lookups.base import LookupCall
-    from pyplay.plugins.api.run import PluginRun
-
+lazy from pyplay.base.diagnostics.model import Diagnostic
+lazy from pyplay.language.templating.lookups.base import LookupCall
+lazy from pyplay.plugins.api.run import PluginRun
 
 FUNCTIONS = ("filter", "test")
 

@@ -1,9 +1,8 @@
 """The base class of lookup plugins, and the adapters between such a plugin and our lookup functions."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable, Mapping
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import AuthorError
@@ -22,13 +21,9 @@ from pyplay.plugins.api.ansible.utils.display import display_class
 from pyplay.plugins.api.plugin_options import PluginOptions
 from pyplay.plugins.api.templar import PluginTemplar
 from pyplay.plugins.api.variables import TaskVars, with_plugin_variables
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.language.templating.lookups.base import LookupCall
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.language.templating.lookups.base import LookupCall
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 class LookupBase(AnsiblePlugin):

@@ -1,7 +1,5 @@
 """The base of netconf plugins, which know a platform's operations."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.plugins.api.resolved_options import ResolvedOptions

@@ -1,7 +1,5 @@
 """The base of terminal plugins, which know a platform's prompts and errors, and how to set up its command line."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, ClassVar
 

@@ -1,13 +1,9 @@
 """The modules of ansible-core's tests. Each has all of pyplay's."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Mapping
 
 from pyplay.language.templating.tests.registry import TESTS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 class TestModule:

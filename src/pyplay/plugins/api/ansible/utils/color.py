@@ -1,7 +1,5 @@
 """Text without colour. Callback plugins get functions that add it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

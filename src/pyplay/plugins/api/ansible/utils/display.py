@@ -5,18 +5,13 @@ text is written to that plugin's console instead. Parameter names must match Ans
 ansible-runner pass arguments by name.
 """
 
-from __future__ import annotations
-
 import threading
 import unicodedata
-from typing import TYPE_CHECKING, Any, ClassVar, Self
+from typing import Any, ClassVar, Self
+lazy from collections.abc import Callable, Mapping
 
 from pyplay.base.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def _at_level(level: int) -> Callable[..., None]:

@@ -1,7 +1,5 @@
 """Passwords and their hashes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.language.templating.filters import passwords

@@ -1,13 +1,8 @@
 """Fully qualified names of plugins."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy from collections.abc import Iterable
 
 from pyplay.base.source.prefixes import CORE_PREFIXES
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 
 def add_internal_fqcns(names: Iterable[str]) -> list[str]:

@@ -1,7 +1,5 @@
 """Digests of text and files."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from typing import Any

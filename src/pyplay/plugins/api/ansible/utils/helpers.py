@@ -1,7 +1,5 @@
 """Lists and percentages."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,7 +1,5 @@
 """A lookup's terms as a list."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,7 +1,5 @@
 """Classes with one instance."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

@@ -1,7 +1,5 @@
 """Results of functions as text."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.plugins.api.text import to_text

@@ -1,7 +1,5 @@
 """Untrusted text. Here that is any plain string."""
 
-from __future__ import annotations
-
 from collections.abc import MutableMapping
 from typing import Any
 

@@ -1,20 +1,16 @@
 """Merging and naming variables."""
 
-from __future__ import annotations
-
 import keyword
 import uuid
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.vault import VaultText
 from pyplay.language.templating.filters.merging import merge
 from pyplay.language.templating.values import plain
 from pyplay.language.templating.vault_values import DecryptedText
 from pyplay.plugins.api.ansible.errors import AnsibleError
-
-if TYPE_CHECKING:
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def merge_hash(x: Any, y: Any, recursive: bool = True, list_merge: str = "replace") -> dict[str, Any]:

@@ -1,7 +1,5 @@
 """Semantic versions."""
 
-from __future__ import annotations
-
 from functools import total_ordering
 
 from pyplay.language.templating.tests.versions import parse_semver

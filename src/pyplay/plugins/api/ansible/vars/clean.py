@@ -1,7 +1,5 @@
 """Copying results, and removing their internal keys."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.base.source.shapes import is_list, is_map

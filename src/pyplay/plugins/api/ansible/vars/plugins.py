@@ -1,13 +1,9 @@
 """The variables that `group_vars`, `host_vars` and vars plugins give, for inventory plugins."""
 
-from __future__ import annotations
+from typing import Any
+lazy from collections.abc import Iterable
 
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.plugins.api.members import Group, Host
+lazy from pyplay.plugins.api.members import Group, Host
 
 
 def get_vars_from_inventory_sources(

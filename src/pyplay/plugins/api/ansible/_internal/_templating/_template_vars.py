@@ -1,16 +1,10 @@
 """The variables that a template file sees."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from pyplay.language.templating.file_variables import file_variables
 from pyplay.language.templating.scope import MapScope
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def members_for(run: PluginRun) -> Mapping[str, object]:

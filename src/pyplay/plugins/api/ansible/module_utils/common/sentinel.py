@@ -1,7 +1,5 @@
 """A value that means "not set"."""
 
-from __future__ import annotations
-
 from typing import Any
 
 

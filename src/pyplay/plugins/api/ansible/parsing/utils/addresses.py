@@ -1,7 +1,5 @@
 """Addresses of hosts."""
 
-from __future__ import annotations
-
 from pyplay.language.inventory.ranges import split_port
 
 

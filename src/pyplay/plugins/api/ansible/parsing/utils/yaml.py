@@ -1,7 +1,5 @@
 """Reading YAML or JSON text."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader

@@ -3,8 +3,6 @@
 Its methods reach the managed host through an `ActionHost`, which the worker attaches to the connection object.
 """
 
-from __future__ import annotations
-
 import base64
 import enum
 import json
@@ -14,20 +12,16 @@ import shlex
 from contextlib import suppress
 from pathlib import Path
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Mapping, Sequence
 
 from pyplay.plugins.api.ansible.errors import *
 from pyplay.plugins.api.ansible.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleError
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 from pyplay.plugins.api.text import to_bytes
 from pyplay.tasks.actions.tables import ACTIONS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.plugins.api.action_host import ActionHost
-    from pyplay.plugins.api.run import PluginRun
-
+lazy from pyplay.plugins.api.action_host import ActionHost
+lazy from pyplay.plugins.api.run import PluginRun
 
 MODULE_ACTIONS = ("normal", "command", "dnf")
 """The action plugins of ansible-core that pyplay implements as a single module call."""

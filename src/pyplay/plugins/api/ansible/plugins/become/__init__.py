@@ -1,16 +1,12 @@
 """The base of become plugins."""
 
-from __future__ import annotations
-
 import secrets
 import shlex
 import string
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Iterable
 
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 
 class BecomeBase(AnsiblePlugin):

@@ -1,7 +1,5 @@
 """sudo, for plugins that derive from it. pyplay's own sudo support does not use it."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from typing import Any

@@ -3,8 +3,6 @@
 Source: the Ansible documentation, "Developing plugins".
 """
 
-from __future__ import annotations
-
 import json
 import os
 import tempfile

@@ -1,20 +1,15 @@
 """The base of connection plugins."""
 
-from __future__ import annotations
-
 import fcntl
 import functools
 import os
 import shlex
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable
 
 from pyplay.plugins.api.ansible.errors import AnsibleError
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 from pyplay.plugins.api.ansible.plugins.shell import ShellBase
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
 
 BUFSIZE = 1 << 16
 

@@ -1,7 +1,5 @@
 """`local`, for plugins that derive from it. pyplay's own local connection does not use it."""
 
-from __future__ import annotations
-
 from pyplay.plugins.api.connection_programs import ProgramConnection
 
 

@@ -1,7 +1,5 @@
 """`ssh`, for plugins that derive from it. pyplay's own SSH connections do not use it."""
 
-from __future__ import annotations
-
 import shlex
 from typing import Any
 

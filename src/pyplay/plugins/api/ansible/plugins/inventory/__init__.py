@@ -3,12 +3,11 @@
 Source: the Ansible documentation, "Developing dynamic inventory".
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Iterable
 
 from pyplay.base.diagnostics.model import Diagnostic, Severity
 from pyplay.base.diagnostics.suggest import did_you_mean
@@ -23,12 +22,8 @@ from pyplay.plugins.api.ansible.parsing.utils.addresses import parse_address as 
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
 from pyplay.plugins.api.inventory_cache import InventoryCache
 from pyplay.plugins.api.templar import PluginTemplar
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from pyplay.base.source.shapes import Variables
-    from pyplay.plugins.api.construct import Constructor
+lazy from pyplay.base.source.shapes import Variables
+lazy from pyplay.plugins.api.construct import Constructor
 
 
 def to_safe_group_name(name: str) -> str:

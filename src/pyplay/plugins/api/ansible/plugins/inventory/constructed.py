@@ -3,17 +3,13 @@
 Source: the documentation of Ansible's `constructed` inventory plugin.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.base.source.combining import combine_layers
 from pyplay.base.source.paths import suffix
 from pyplay.plugins.api.ansible.inventory.helpers import sort_groups
 from pyplay.plugins.api.ansible.plugins.inventory import BaseInventoryPlugin, Constructable
-
-if TYPE_CHECKING:
-    from pyplay.plugins.api.members import Host
+lazy from pyplay.plugins.api.members import Host
 
 DOCUMENTATION = {
     "extends_documentation_fragment": ["constructed"],

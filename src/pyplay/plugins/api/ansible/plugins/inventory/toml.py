@@ -3,8 +3,6 @@
 The library `toml` is preferred if it is installed, because it lays a file out differently from `tomli_w`.
 """
 
-from __future__ import annotations
-
 import importlib.util
 import tomllib
 from typing import Any

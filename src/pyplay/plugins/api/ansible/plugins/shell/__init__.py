@@ -1,17 +1,13 @@
 """Command lines for a POSIX shell, the only kind that plugins can use here."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 import secrets
 import shlex
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Callable, Iterable
 
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
 
 
 class ShellBase(AnsiblePlugin):

@@ -1,10 +1,9 @@
 """The base class of vars plugins, and the loader that is passed to them."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Sequence
 
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.text import Computed, mark_trusted
@@ -13,12 +12,8 @@ from pyplay.language.inventory.varfiles import EXTENSIONS, files_for
 from pyplay.plugins.api.ansible.parsing.dataloader import DataLoader
 from pyplay.plugins.api.ansible.parsing.vault import VaultLib
 from pyplay.plugins.api.ansible.plugins import AnsiblePlugin
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from pyplay.base.source.vault import VaultSecrets
-    from pyplay.language.templating.lookups.base import LookupCall
+lazy from pyplay.base.source.vault import VaultSecrets
+lazy from pyplay.language.templating.lookups.base import LookupCall
 
 
 class BaseVarsPlugin(AnsiblePlugin):

@@ -1,7 +1,5 @@
 """`host_group_vars`, for plugins that derive from it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pyplay.plugins.api.ansible.plugins.vars import BaseVarsPlugin

@@ -1,14 +1,10 @@
 """What a collection says about itself."""
 
-from __future__ import annotations
-
 import copy
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Mapping
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def members_for(run: PluginRun) -> Mapping[str, object]:

@@ -1,16 +1,10 @@
 """As on hosts."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from pyplay.remote.ansible.module_utils.six import moves
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def members_for(_run: PluginRun) -> Mapping[str, object]:

@@ -1,14 +1,9 @@
 """`urllib.parse`, under the name that six uses."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 from urllib import parse
+lazy from collections.abc import Mapping
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyplay.plugins.api.run import PluginRun
+lazy from pyplay.plugins.api.run import PluginRun
 
 
 def members_for(_run: PluginRun) -> Mapping[str, object]:
