@@ -32,14 +32,7 @@ from pyplay.base.diagnostics.errors import (
 )
 from pyplay.base.diagnostics.memory import free_memory, is_out_of_memory
 from pyplay.base.wrapping import wrap_for
-from pyplay.cli.names import (
-    COMMANDS,
-    Program,
-    error_line,
-    interrupt_message,
-    program_of,
-    unsupported_program_error,
-)
+from pyplay.cli.names import COMMANDS, Program, error_line, interrupt_message, program_of, unsupported_program_error
 from pyplay.cli.options import argument_positions, has_unknown_option
 from pyplay.cli.streams import should_colour, silence
 from pyplay.cli.usage import Context, HintedUsageError

@@ -11,16 +11,7 @@ lazy import sqlite3
 from pyplay.base.dataclass import dataclass
 from pyplay.base.diagnostics.suggest import did_you_mean
 from pyplay.history.causes import Causes
-from pyplay.history.findings import (
-    ERROR,
-    EXPECTS,
-    LOGIN,
-    RUN,
-    SELECTS,
-    SHARED,
-    STACK,
-    START,
-)
+from pyplay.history.findings import ERROR, EXPECTS, LOGIN, RUN, SELECTS, SHARED, STACK, START
 from pyplay.history.identity import HostIdentity, source_identity
 from pyplay.history.namesakes import Aspects, identity_of
 from pyplay.history.origin import playbook_identity

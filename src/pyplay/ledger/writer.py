@@ -32,16 +32,7 @@ from pyplay.ledger.fired_triggers import FiredTriggers
 from pyplay.ledger.kinds.machine import MACHINE
 from pyplay.ledger.kinds.observed import OBSERVED
 from pyplay.ledger.machine_records import admitted
-from pyplay.ledger.model import (
-    ACTION,
-    IDENTITY,
-    SELECTOR,
-    ChangeRecord,
-    Key,
-    LedgerEntry,
-    Ownership,
-    Transaction,
-)
+from pyplay.ledger.model import ACTION, IDENTITY, SELECTOR, ChangeRecord, Key, LedgerEntry, Ownership, Transaction
 from pyplay.ledger.observed_files import record_of_observation, reveals_secret_path, with_secret_paths
 from pyplay.ledger.prefetch import prefetched
 from pyplay.ledger.resources.kept import (

@@ -13,13 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Any
 
-from pyplay.base.config.plugin_settings import (
-    PLUGIN_ONLY,
-    PLUGIN_OPTIONS,
-    PLUGIN_ROWS,
-    PluginOption,
-    read_plugin_rows,
-)
+from pyplay.base.config.plugin_settings import PLUGIN_ONLY, PLUGIN_OPTIONS, PLUGIN_ROWS, PluginOption, read_plugin_rows
 from pyplay.base.config.setting import Setting, SettingKind
 from pyplay.base.config.settings import SETTINGS, Settings
 from pyplay.base.config.settings_load import LoadedSettings, read_settings

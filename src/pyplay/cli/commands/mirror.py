@@ -11,13 +11,7 @@ import click
 from pyplay.base.diagnostics.errors import OptionsError
 from pyplay.cli import options as o
 from pyplay.cli.tools import shared_options
-from pyplay.cli.tools.install_options import (
-    LOCK_OPTIONS,
-    UPGRADE,
-    operations_of,
-    print_line,
-    read_sets,
-)
+from pyplay.cli.tools.install_options import LOCK_OPTIONS, UPGRADE, operations_of, print_line, read_sets
 from pyplay.galaxy.errors import ContentError
 from pyplay.galaxy.mirror.address import ProviderAddress
 from pyplay.galaxy.mirror.content import ContentMirror

@@ -8,12 +8,7 @@ from contextlib import suppress
 
 from pyplay.base.diagnostics.errors import AuthorError, not_on_cluster
 from pyplay.base.diagnostics.model import Diagnostic
-from pyplay.executor.cluster.zones import (
-    DEFAULT_ZONE,
-    check_worker_can_log_in,
-    only_from_controller,
-    zone_of,
-)
+from pyplay.executor.cluster.zones import DEFAULT_ZONE, check_worker_can_log_in, only_from_controller, zone_of
 from pyplay.language.inventory.model import LOCALHOST_NAMES
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import Play, Task

@@ -21,34 +21,3 @@ from pyplay.state.removal.shared_steps import DECLINED
 from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION
 from pyplay.state.removal.undo.run_selection import playbooks_of_run
 from pyplay.state.removal.undo_operation import UndoOperation, open_lockout_undo, open_undo
-
-__all__ = [
-    "DECLINED",
-    "EARLY",
-    "FAILED",
-    "LATE",
-    "RESTORE_FILES_OPTION",
-    "DestroyOperation",
-    "Remover",
-    "Reverts",
-    "Share",
-    "Slot",
-    "TaskOutcome",
-    "Trace",
-    "UndoOperation",
-    "check_options",
-    "name_suspects",
-    "open_destroy",
-    "open_lockout_undo",
-    "open_undo",
-    "playbooks_of_run",
-    "prune",
-    "prune_batch",
-    "refuse_stale",
-    "remove_old_resources",
-    "report_left_access",
-    "restricting_option",
-    "run_in_order",
-    "shares_of",
-    "with_removals",
-]

@@ -39,12 +39,7 @@ from pyplay.run.pending_work.store import PendingStore
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.run.stack_names import playbook_name
 from pyplay.state.plan.model.steps import Verdict
-from pyplay.state.recording.api import (
-    discard_ended_units,
-    loaded_tasks,
-    pending_store,
-    tasks_to_load,
-)
+from pyplay.state.recording.api import discard_ended_units, loaded_tasks, pending_store, tasks_to_load
 from pyplay.state.recording.worker.api import contacts_host, reads_of, steps_of
 from pyplay.tasks.contract.messages import Round, TaskResult
 lazy from pyplay.run.console import Console

@@ -31,12 +31,7 @@ from pyplay.ledger.machines import MIXED, is_other_machine, is_reached
 from pyplay.ledger.model import CONTROLLER, ENVIRONMENT, SENT_FILES
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.state.apply.worker.device_commands import changed_commands, configures_device
-from pyplay.state.apply.worker.observations import (
-    Observation,
-    may_follow_other_hosts,
-    observations_of,
-    read_options_of,
-)
+from pyplay.state.apply.worker.observations import Observation, may_follow_other_hosts, observations_of, read_options_of
 from pyplay.state.apply.worker.rereads import repeats
 from pyplay.state.apply.worker.task_checks import call_of
 from pyplay.state.apply.worker.transfers import changed_push, is_repeatable_push

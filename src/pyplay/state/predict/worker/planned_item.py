@@ -17,13 +17,7 @@ from functools import partial
 from typing import Any, cast
 
 from pyplay.base.dataclass import replace
-from pyplay.base.diagnostics.errors import (
-    AuthorError,
-    BecomeError,
-    HostUnreachable,
-    RunnerError,
-    TemplateError,
-)
+from pyplay.base.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError, TemplateError
 from pyplay.base.source.shapes import ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in

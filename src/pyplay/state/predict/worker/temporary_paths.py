@@ -8,10 +8,7 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import Task
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
-from pyplay.state.plan.model.forecast import (
-    Effect,
-    Forecast,
-)
+from pyplay.state.plan.model.forecast import Effect, Forecast
 from pyplay.state.plan.model.traits import TEMPORARY_PATH, is_temporary_path
 lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
 

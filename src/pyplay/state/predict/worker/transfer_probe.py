@@ -4,9 +4,7 @@ from pyplay.base.dataclass import replace
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import Result
 from pyplay.state.calls.transfers import dry_run
-from pyplay.state.plan.model.forecast import (
-    UNSEEN,
-)
+from pyplay.state.plan.model.forecast import UNSEEN
 from pyplay.state.plan.model.steps import CONTROLLER, Transfer
 from pyplay.state.predict.worker.controller_files import ControllerFiles
 lazy from pyplay.state.predict.worker.forecast_log import ForecastLog

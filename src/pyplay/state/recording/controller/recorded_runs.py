@@ -28,12 +28,7 @@ from pyplay.scheduler.rollout import Rollout
 from pyplay.state.plan.model.steps import Basis
 from pyplay.state.recording.controller.last_declared import ClaimId, LastDeclared
 from pyplay.state.recording.controller.ledger_recorder import LedgerRecorder
-from pyplay.state.recording.controller.opening import (
-    check_stack,
-    is_new_workspace,
-    key_problem,
-    record_key,
-)
+from pyplay.state.recording.controller.opening import check_stack, is_new_workspace, key_problem, record_key
 from pyplay.state.recording.controller.read_records import Renewals
 from pyplay.state.recording.controller.rollout_recorder import RolloutRecorder, latest_rollouts
 from pyplay.state.recording.controller.sources import record_sources, sources_digest, sources_of
