@@ -7,17 +7,17 @@ prune      `with_removals` adds the orphans to a plan, and `prune` removes them 
 rollback   `shares_of` divides it by revision, and `Reverts` adds to each plan what is restored from the record
 """
 
-from pyplay.state.removal.destroy_operation import DestroyOperation, open_destroy, refuse_stale
-from pyplay.state.removal.execute.removal_reporter import FAILED
-from pyplay.state.removal.execute.remover import Remover
-from pyplay.state.removal.left_access import report_left_access
-from pyplay.state.removal.orphans.trace import Trace
-from pyplay.state.removal.prune_plan import check_options, restricting_option, with_removals
-from pyplay.state.removal.pruning import TaskOutcome, name_suspects, prune, prune_batch, remove_old_resources
-from pyplay.state.removal.rollback.reverts import Reverts, run_in_order
-from pyplay.state.removal.rollback.shares import Share, shares_of
-from pyplay.state.removal.rollback.slots import EARLY, LATE, Slot
-from pyplay.state.removal.shared_steps import DECLINED
-from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION
-from pyplay.state.removal.undo.run_selection import playbooks_of_run
-from pyplay.state.removal.undo_operation import UndoOperation, open_lockout_undo, open_undo
+lazy from pyplay.state.removal.destroy_operation import DestroyOperation, open_destroy, refuse_stale
+lazy from pyplay.state.removal.execute.removal_reporter import FAILED
+lazy from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.state.removal.left_access import report_left_access
+lazy from pyplay.state.removal.orphans.trace import Trace
+lazy from pyplay.state.removal.prune_plan import check_options, restricting_option, with_removals
+lazy from pyplay.state.removal.pruning import TaskOutcome, name_suspects, prune, prune_batch, remove_old_resources
+lazy from pyplay.state.removal.rollback.reverts import Reverts, run_in_order
+lazy from pyplay.state.removal.rollback.shares import Share, shares_of
+lazy from pyplay.state.removal.rollback.slots import EARLY, LATE, Slot
+lazy from pyplay.state.removal.shared_steps import DECLINED
+lazy from pyplay.state.removal.undo.observed import RESTORE_FILES_OPTION
+lazy from pyplay.state.removal.undo.run_selection import playbooks_of_run
+lazy from pyplay.state.removal.undo_operation import UndoOperation, open_lockout_undo, open_undo
