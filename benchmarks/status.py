@@ -49,7 +49,7 @@ def main() -> None:
         with writing(f"{top}/pyplay") as database:
             for day in range(options.days):
                 import_log(database, log_of(day, hosts))
-        for form in ("table", "json", "prometheus", "html"):
+        for form in ("text", "json", "prometheus", "html"):
             words = [sys.executable, "-m", "pyplay", "status", "-i", "hosts", "--stale", "2d", "--format", form]
             before = os.times()
             text = subprocess.check_output(words, cwd=top, env={"XDG_STATE_HOME": top, "HOME": top}, text=True)

@@ -50,6 +50,7 @@ USERS_TEXT = {
     "language/templating/lookups/variables.py": "the pattern is the user's",
     "language/templating/template_fixes.py": "playbooks' templates",
     "language/templating/secrets.py": "made of secrets: see test_shown_text.py",
+    "language/templating/secrecy/public_names.py": "a literal text, in the names of hosts, groups and tasks",
 }
 SUDO_FLAGS = (r"-[A-Za-z]*S[A-Za-z]*|--stdin", r"-[A-Za-z]*[is][A-Za-z]*|--login|--shell")
 """Patterns for options that users write, beside those for what hosts say."""
