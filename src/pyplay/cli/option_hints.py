@@ -47,6 +47,7 @@ _ADVICE = {
     "chdir": "change to the directory first: `cd DIRECTORY && pyplay ...`",
     "compact-warnings": "omit this option; repeated warnings are shown only once",
     "destroy": "run `pyplay destroy PLAYBOOK`, or preview it with `pyplay plan --destroy PLAYBOOK`",
+    "dry-run": "to preview an apply, run `pyplay plan PLAYBOOK`; for Ansible's check mode, `pyplay PLAYBOOK --check`",
     "input": "omit this option; to skip the confirmation, use `pyplay apply --auto-approve`",
     "lock": "locking cannot be turned off; to wait for a lock, use `pyplay apply --lock-timeout SECONDS`",
     "migrate-state": "to copy the ledger, run `pyplay ledger pull > FILE`, and then `pyplay ledger push FILE`",
@@ -57,7 +58,7 @@ _ADVICE = {
     "state-out": _LEDGER_LOCATION,
     "upgrade": "to upgrade roles and collections, run `pyplay install -r requirements.yml --upgrade`",
 }
-"""What to do instead of one of Terraform's options, in a command that has no equivalent."""
+"""What to do instead of another tool's option, in a command that has no equivalent."""
 
 _RELATED_COMMANDS = ("playbook", "plan", "apply", "adhoc", "inventory")
 """The commands whose options are easily given to another command."""
@@ -91,7 +92,7 @@ def _hint(name: str, value: str, options: Options, context: click.Context) -> st
     if (spelling := f"--{name}") in options:
         return f"write `{_usage(spelling, options[spelling])}` instead"
     for equivalent in _EQUIVALENTS.get(name, ()):
-        if equivalent.split()[0] in options:
+        if (option := options.get(equivalent.split()[0])) and not option.hidden:
             return f"write `{equivalent}` instead"
     if (plural := f"--{name}s") in options:
         return f"write `{_usage(plural, options[plural])}` instead"

@@ -61,7 +61,8 @@ def test_ansibles_commands_get_none_of_our_names():
 
 
 @pytest.mark.parametrize(("line", "spelling"), [
-    ("apply site.yml --dry-run", "`--check`"),
+    ("undo --dry-run", "`--check`"),
+    ("apply site.yml --dry-run", "`pyplay plan PLAYBOOK`"),
     ("apply site.yml --yes", "`--auto-approve`"),
     ("resume --yes", "`--auto-approve`"),
     ("plan site.yml --detailed-exitcode", "`--exit-code`"),
@@ -73,9 +74,13 @@ def test_a_removed_spelling_is_an_error_that_names_the_present_one(pyplay, line,
     assert (done.code, spelling in done.err) == (2, True), done.err
 
 
-@pytest.mark.parametrize("name", ["playbook", "adhoc", "console", "pull"])
-def test_a_prefix_selects_the_option_that_it_does_in_ansible(name):
-    assert next(expand_options(["--ex"], ALL[name].params)) == "--extra-vars"
+@pytest.mark.parametrize(("name", "prefix", "option"), [
+    *((name, "--ex", "--extra-vars") for name in ("playbook", "adhoc", "console", "pull")),
+    ("playbook", "--p", "--private-key"),
+    ("doc", "--s", "--snippet"),
+])  # fmt: skip
+def test_a_prefix_selects_the_option_that_it_does_in_ansible(name, prefix, option):
+    assert next(expand_options([prefix], ALL[name].params)) == option
 
 
 def test_without_arguments_there_is_the_help(pyplay):

@@ -39,7 +39,7 @@ OUTPUT_OPTIONS = (
     o.option("-s", "--snippet", is_flag=True, help="Print a task or call with all options, ready to edit."),
     o.option("-j", "--json", "as_json", is_flag=True, help="Print JSON."),
     o.option("-e", "--entry-point", metavar="NAME", help="The role entry point to describe (default: main)."),
-    o.option("--schema", is_flag=True, help="Print a JSON Schema of playbooks for editors."),
+    o.option("--schema", is_flag=True, yields_prefix=True, help="Print a JSON Schema of playbooks for editors."),
 )
 PATH_OPTIONS = (
     o.option(

@@ -18,6 +18,7 @@ RESUMABLE = (
     o.option("--force-handlers", is_flag=True, help="Run handlers even on failed hosts."),
     o.option(
         "--parallelism",
+        yields_prefix=True,
         type=o.PositiveInt(),
         metavar="N",
         help="Maximum concurrent tasks under the graph strategy.",
