@@ -12,6 +12,9 @@ rollback   `newest_release` and `runs_after` choose a `Subject`, whose `NetChang
 Each command needs only a few of these, so all imports are lazy.
 """
 
+# ruff: noqa: F401
+# pyright: reportUnusedImport=false
+
 lazy from pyplay.state.recording.controller.applied_actions import AppliedActions, is_action
 lazy from pyplay.state.recording.controller.done_commands import replacing_command_paths
 lazy from pyplay.state.recording.controller.first_reading import read_unchecked

@@ -7,6 +7,9 @@ prune      `with_removals` adds the orphans to a plan, and `prune` removes them 
 rollback   `shares_of` divides it by revision, and `Reverts` adds to each plan what is restored from the record
 """
 
+# ruff: noqa: F401
+# pyright: reportUnusedImport=false
+
 lazy from pyplay.state.removal.destroy_operation import DestroyOperation, open_destroy, refuse_stale
 lazy from pyplay.state.removal.execute.removal_reporter import FAILED
 lazy from pyplay.state.removal.execute.remover import Remover

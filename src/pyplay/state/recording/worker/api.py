@@ -7,6 +7,9 @@ protect    `Protections`, `check_tasks` and `check_removals` enforce `prevent_de
 rollback   `Holding` keeps the old revision's tasks from changing what they must not
 """
 
+# ruff: noqa: F401
+# pyright: reportUnusedImport=false
+
 lazy from pyplay.state.recording.worker.attachments import (
     NO_READS,
     NO_VARIABLE_READS,
