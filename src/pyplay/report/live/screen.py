@@ -27,6 +27,7 @@ FRAME_SECONDS = 0.1
 """The view is rendered at most once in this time. In between, the last frame is used again."""
 
 _ERASE_LINE, _ERASE_BELOW, _UP = "\x1b[2K", "\x1b[J", "\x1b[A"
+_WRAP_OFF, _WRAP_ON = "\x1b[?7l", "\x1b[?7h"
 
 
 class Screen:
@@ -88,7 +89,8 @@ class Screen:
             return ""
         lines = self._painter.render(rows[: max(1, height // 2)], max(1, columns - 1))
         text = "\r\n".join(_ERASE_LINE + line for line in lines)
-        return f"\r{text}{_ERASE_BELOW}\r{_UP * (len(lines) - 1)}"
+        # The terminal may be narrowed before the text arrives. A line that then wrapped would displace the cursor.
+        return f"\r{_WRAP_OFF}{text}{_WRAP_ON}{_ERASE_BELOW}\r{_UP * (len(lines) - 1)}"
 
     def _write(self, text: str) -> None:
         """Write past the stream's buffer, which a signal handler must not enter."""
