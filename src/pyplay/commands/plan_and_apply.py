@@ -53,7 +53,7 @@ lazy from pyplay.state.plan.snapshot.supplied import inputs_digest
 lazy from pyplay.state.predict.controller import create_plan
 lazy from pyplay.state.recording.api import key_problem, lost_sources, open_ledger
 lazy from pyplay.state.recording.edit.importing import record_existing
-lazy from pyplay.state.removal.api import Reverts, report_left_access
+lazy from pyplay.state.removal.api import Reverts, report_leftovers
 
 type Watch = Callable[[Project, Console], None]  # records the run of a project in the history
 
@@ -360,7 +360,7 @@ def carry_out(
                 add_to_playset(proposal, project, request.in_playset)
             if code == 0:
                 _check_removed_for_drift(project, console, plan)
-                code = report_left_access(project, console, plan.orphans)  # the apply itself counts as a success
+                code = report_leftovers(project, console, plan.orphans)  # the apply itself counts as a success
         if options.is_saved and code != INTERRUPTED:
             warn_of_new_hosts(project, plan)
         return code

@@ -42,6 +42,7 @@ class ObservedFiles:
         self.secret_paths: dict[str, None] = dict.fromkeys(observed.secret)
         self.created: dict[str, None] = dict.fromkeys(observed.created)
         self.left_homes = dict(observed.homes)
+        self.effects = list(observed.effects)
 
     def documents(self) -> list[Document]:
         """Return the document to store, if it has changed."""
@@ -50,6 +51,7 @@ class ObservedFiles:
             secret=tuple(self.secret_paths),
             created=tuple(self.created),
             homes=tuple(self.left_homes.items()),
+            effects=tuple(self.effects),
         )
         return [] if observed == self._stored.value else [self._stored.with_value(observed)]
 

@@ -119,7 +119,7 @@ class AddressScope:
     def add(self, step: str, *arguments: Any) -> str:
         """Return the address of the next child with this `step` and these `arguments`."""
         if any(arguments):
-            step = f"{step}@{_digest(list(arguments), {})}"
+            step = f"{step}@{value_digest(list(arguments))}"
         count = self._counts[step] = self._counts.get(step, 0) + 1
         if ">" in step or "#" in step or step.endswith(("]", "'", '"')) or not step.isprintable():
             # Quote a step that could be mistaken for several steps, a `#2` suffix, a loop key or a quoted step.
@@ -166,6 +166,11 @@ def spellings(address: str, keyed_digest: Callable[[str], str]) -> list[str]:
         endings = dict.fromkeys((part, with_hidden_keys(part, keyed_digest)))
         forms = [form + ending for form in forms for ending in endings]
     return forms
+
+
+def value_digest(value: Any) -> str:
+    """Return a short digest of a value from a playbook. It reveals no secret, and is the same for all of them."""
+    return _digest(value, {})
 
 
 def _digest(value: Any, cache: dict[int, str]) -> str:

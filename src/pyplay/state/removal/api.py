@@ -13,9 +13,8 @@ rollback   `shares_of` divides it by revision, and `Reverts` adds to each plan w
 lazy from pyplay.state.removal.destroy_operation import DestroyOperation, open_destroy, refuse_stale
 lazy from pyplay.state.removal.execute.removal_reporter import FAILED
 lazy from pyplay.state.removal.execute.remover import Remover
-lazy from pyplay.state.removal.left_access import report_left_access
 lazy from pyplay.state.removal.orphans.trace import Trace
-lazy from pyplay.state.removal.prune_plan import check_options, restricting_option, with_removals
+lazy from pyplay.state.removal.prune_plan import check_options, report_leftovers, restricting_option, with_removals
 lazy from pyplay.state.removal.pruning import TaskOutcome, name_suspects, prune, prune_batch, remove_old_resources
 lazy from pyplay.state.removal.rollback.reverts import Reverts, run_in_order
 lazy from pyplay.state.removal.rollback.shares import Share, shares_of

@@ -54,7 +54,7 @@ from pyplay.state.removal.execute.probing_existing import probe_orphans
 from pyplay.state.removal.execute.removal_handlers import RemovalHandlers
 from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.execute.remover import Remover
-from pyplay.state.removal.remaining_files import notes_on, remaining_files
+from pyplay.state.removal.left_effects import all_ended, ended_effects, notes_on, remaining
 from pyplay.state.removal.shared_steps import (
     conclude,
     confirm,
@@ -175,13 +175,14 @@ class DestroyOperation:
         return [*notes, *stack_notes(remover.project, remover.ledger, self.stack, self._decided)]
 
     def _file_notes(self, removals: Sequence[Removal]) -> Iterator[str]:
-        """Yield notes on the files that commands have created, even for hosts that have no resource to remove."""
+        """Yield notes on what commands have done, even for hosts that have no resource to remove."""
         remover, hosts = self.remover, {removal.claim.host for removal in removals}
         recorded = (record.host for record in read_records(remover.ledger, self.stack))
         hosts.update(
             host for host in recorded if remover.project.inventory.get_host(host) and remover.hosts.covers_host(host)
         )
-        return notes_on(remaining_files(remover.ledger, self.stack, hosts, removals, lambda _: not self._request.only))
+        ended = ended_effects(remover.ledger, self.stack, hosts, removals, None if self._request.only else all_ended)
+        return notes_on(remaining(remover, list(ended), removals))
 
     def _orphans(self, removals: Sequence[Removal]) -> Orphans:
         """Return what the destroy shows for its probed `removals`."""

@@ -1,4 +1,4 @@
-"""Find the orphans that still grant access after a prune. The apply names them last, and exits with 2.
+"""Find the orphans that a prune leaves, and that are not known to be harmless. The apply names them, and exits with 2.
 
 An example is an SSH key that no task declares, but that is kept or was left by an earlier prune. A "trial" is its
 removal with `--force`, made in check mode. The trial ensures that nothing is reported which is already gone, and that
@@ -6,52 +6,46 @@ no command is suggested which the host would refuse.
 """
 
 import shlex
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import closing
 
 from pyplay.base.dataclass import replace
 from pyplay.ledger.drift import groups_of
-from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
+from pyplay.ledger.model import Key, LedgerEntry, Ownership
 from pyplay.ledger.prefetch import each_scope
-from pyplay.ledger.resources.kinds import KINDS
+from pyplay.ledger.resources.kinds import KINDS, kind_of
 from pyplay.ledger.resources.model import Change
 from pyplay.ledger.selection import Entries
 from pyplay.report.shown import join_names
-from pyplay.run.console import Console
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import Basis, Plan
-from pyplay.state.recording.api import open_ledger
-from pyplay.state.removal.common.access import grants_access
+from pyplay.state.plan.render.access_lines import lists_logins
 from pyplay.state.removal.common.batches import current_schedule
 from pyplay.state.removal.common.dispositions import FORCE, describe, forced, own_disposition
+from pyplay.state.removal.common.harmless import is_harmless
 from pyplay.state.removal.common.needs import needs_of
-from pyplay.state.removal.common.suggested_commands import existing_command, removal_command
+from pyplay.state.removal.common.paths import is_drop_in
+from pyplay.state.removal.common.suggested_commands import destroy_command, existing_command
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
 from pyplay.state.removal.execute.removal_reporter import FAILED
 from pyplay.state.removal.execute.remover import Remover
-from pyplay.state.removal.orphans.evidence import Reason
 from pyplay.state.removal.orphans.memberships import membership_key
-lazy from pyplay.run.project import Project
 lazy from pyplay.state.removal.orphans.trace import Trace
 
 _MAX_NAMED = 20
-_OUTSIDE_OF_PLAN = (Reason.UNDECIDED, Reason.LIMITED, Reason.NOT_REACHED, Reason.RUN_ONCE)
-"""The doubts which mean that the plan has not evaluated a task. Its resource may still be declared."""
 
 
-def report_left_access(project: Project, console: Console, orphans: Orphans) -> int:
-    """Print the access that a successful apply has left, and return the exit code. Raises AuthorError."""
-    if not orphans.access_trials:
+def report_left_access(remover: Remover, orphans: Orphans) -> int:
+    """Print the orphans that a successful apply has left, and return the exit code. Raises AuthorError."""
+    # A task may have removed one after all, as `ufw reset` does.
+    probed = probe(remover, orphans.access_trials)
+    trials = [trial for trial, now in zip(orphans.access_trials, probed, strict=True) if not now.gone]
+    if not trials:
         return 0
-    with closing(open_ledger(project)) as ledger:  # a task may have removed it after all, as `ufw reset` does
-        remover = Remover(project, console, ledger)
-        if all(trial.gone for trial in probe(remover, orphans.access_trials)):
-            return 0
-    for line in (*orphans.left_access, *orphans.access_advice):
+    for line in (*_lines_about(trials), *orphans.access_advice):
         remover.reporter.print_line(line)
     return FAILED
 
@@ -64,6 +58,27 @@ def with_left_access(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -
 def _name_of(trial: Removal) -> str:
     name = describe(trial.entry)
     return f"the membership of {name} in {join_names(trial.revoked, _MAX_NAMED)}" if trial.revoked else name
+
+
+def _may_predate_ledger(key: Key) -> bool:
+    """Whether the earlier state of a resource may be the playbook's work, too, from a run without a ledger.
+
+    That holds for an account, a key or a file in `conf.d`. The earlier text of any other file counts as the host's own.
+    """
+    file = key.id.file
+    if not (key.kind == "path" or kind_of(key.kind).is_part):
+        return True
+    has_logins = lists_logins(key.id) or "htpasswd" in file.rpartition("/")[2]
+    return (has_logins and file != "/etc/sudoers") or (key.kind == "path" and is_drop_in(file))
+
+
+def _lines_about(trials: Sequence[Removal]) -> Iterator[str]:
+    """Yield the lines that name the resources of `trials`. Hosts that have the same ones share a line."""
+    scopes: defaultdict[str, list[str]] = defaultdict(list)  # by the names of their resources
+    for scope, group in by_scope(trials).items():
+        scopes[join_names([_name_of(each) for each in group], _MAX_NAMED)].append(scope)
+    for names, group in scopes.items():
+        yield f"Orphans that still grant access on {join_names(group)} (exit code {FAILED}): {names}."
 
 
 class _AccessSearch:
@@ -88,15 +103,9 @@ class _AccessSearch:
     def orphans(self) -> Orphans:
         """Return the plan's orphans with their trials, the lines that report them, and the advice."""
         probed = probe(self._remover, self._not_declared_elsewhere())
-        trials = [each.with_probe(diff=None) for each in probed if not each.gone]
+        trials = [each.with_probe(diff=None) for each in probed if not (each.gone or self._is_package_file(each))]
         trials = sorted((*trials, *self._memberships()), key=lambda each: each.key)
-        scopes: defaultdict[str, list[str]] = defaultdict(list)  # by the names of their resources
-        for scope, group in by_scope(trials).items():
-            scopes[join_names([_name_of(each) for each in group], _MAX_NAMED)].append(scope)
-        lines = [
-            f"Orphans that still grant access on {join_names(group)} (exit code {FAILED}): {names}."
-            for names, group in scopes.items()
-        ]
+        lines = tuple(_lines_about(trials))
         # A restored account must stay in the ledger, for the suggested commands and for the next prune.
         keys = {trial.key for trial in trials}
         removals = (
@@ -105,7 +114,7 @@ class _AccessSearch:
         )
         advice = tuple(dict.fromkeys(self._advice(trials))) if trials else ()
         orphans = replace(self._plan.orphans, removals=tuple(removals))
-        return replace(orphans, access_trials=tuple(trials), left_access=tuple(lines), access_advice=advice)
+        return replace(orphans, access_trials=tuple(trials), left_access=lines, access_advice=advice)
 
     def _memberships(self) -> Iterator[Removal]:
         """Yield the group memberships that the prune does not revoke, and that the users still have."""
@@ -129,7 +138,7 @@ class _AccessSearch:
         return [each for each in spared if each.key in trials and each.disposition is trials[each.key].disposition]
 
     def _candidates(self) -> Iterator[LedgerEntry]:
-        """Yield the orphans that stay and grant access, and note their dependents."""
+        """Yield the orphans that stay and are not harmless, and note their dependents."""
         remover = self._remover
         hosts = remover.project.inventory.hosts
         scopes = set(remover.ledger.scopes(self._basis.stack)).difference(self._basis.suspect_machines)
@@ -137,7 +146,7 @@ class _AccessSearch:
         for scope, view in each_scope(remover.ledger, covered, Entries.WITHOUT_MEMBERS):
             entries = view.entries_without_members(scope)
             for entry in entries.values():
-                if self._is_staying_orphan(entry) and grants_access(remover.ledger, entry):
+                if self._is_staying_orphan(entry) and not is_harmless(remover, self._after_prune(entry)):
                     self._dependents[entry.key] = self._dependents_of(entry, entries)
                     yield entry
 
@@ -147,7 +156,7 @@ class _AccessSearch:
             return False
         claims = (claim for claim in entry.last_claims if claim.present)
         is_own = all(claim.stack == self._basis.stack and self._remover.hosts.covers(claim) for claim in claims)
-        return is_own and not self._goes_with_its_user(entry) and not self._has_declared_synonym(entry)
+        return is_own and not self._goes_with_another(entry) and not self._has_declared_synonym(entry)
 
     def _outlasts_prune(self, entry: LedgerEntry) -> bool:
         """Whether the resource, which no step of the plan declares, remains as an orphan after the prune."""
@@ -155,32 +164,29 @@ class _AccessSearch:
         if removal is None:  # an earlier prune may have left it, or have kept it for another resource
             return bool(entry.ended) or all(claim.along for claim in entry.claims)
         if removal.disposition is Disposition.KEEP:
-            # It is no orphan if its task may still declare it. `evidence` ends with the doubt that keeps it.
-            is_outside_plan = removal.advice.evidence.endswith(_OUTSIDE_OF_PLAN)
-            return not (is_outside_plan or self._is_skipped_by_host_state(removal.claim))
+            return bool(removal.reason)  # there is none if a doubt keeps it: its task may still declare it
         if removal.disposition is Disposition.RESTORE:
-            # An account that is restored still exists, and so may still grant access. That does not apply to a user who
-            # only leaves groups (`revoked`), or to the system's own former text of /etc/sudoers.
-            return not removal.revoked and removal.key.id.file != "/etc/sudoers"
+            return not removal.revoked and _may_predate_ledger(removal.key)  # `revoked`: a user only leaves groups
         return removal.remains
 
-    def _is_skipped_by_host_state(self, claim: Claim) -> bool:
-        """Whether only facts and registered results skip the task of `claim`, as with `when: not rule.stat.exists`."""
-        evaluation = self._trace.by_host.get(claim.host, {}).get(claim.address)
-        if evaluation is None or not evaluation.is_skipped:
-            return False
-        if claim.item not in (evaluation.skipped_items or ("",)):  # the item is "" without a loop
-            return False
-        answers = {"ansible_facts", *self._trace.facts, *(each.task.register for each in self._trace.evaluations)}
-        # `guards` are the reads of the conditions that were false.
-        names = {read.name.removeprefix("ansible_facts.") for read in evaluation.reads.guards}
-        return bool(names) and names <= answers
+    def _after_prune(self, entry: LedgerEntry) -> LedgerEntry:
+        """Return `entry` with the attributes that the prune restores, if it restores any."""
+        former = self._removals[entry.key].former if self._is_restored(entry.key) else None
+        return replace(entry, attributes={**(entry.attributes or {}), **former}) if former else entry
 
-    def _goes_with_its_user(self, entry: LedgerEntry) -> bool:
-        """Whether the resource is a key of a user whom a task or the prune removes."""
-        if entry.key.kind != "authorized_key":
-            return False
-        users = [Key(entry.key.scope, *need) for need in entry.needs if need.kind == "user"]
+    def _is_restored(self, key: Key) -> bool:
+        return key in self._removals and self._removals[key].disposition is Disposition.RESTORE
+
+    def _is_package_file(self, trial: Removal) -> bool:
+        """Whether the prune restores a file that the host would not remove, because a package ships it."""
+        return self._is_restored(trial.key) and trial.existing and trial.remains
+
+    def _goes_with_another(self, entry: LedgerEntry) -> bool:
+        """Whether the resource is a line of a file, or a key of a user, that a task or the prune removes."""
+        scope, kind, _ = entry.key
+        if kind_of(kind).is_part and self._is_removed(Key(scope, "path", entry.key.id.file)):
+            return True
+        users = [Key(scope, *need) for need in entry.needs if need.kind == "user" and kind == "authorized_key"]
         return bool(users) and all(map(self._is_removed, users))
 
     def _is_removed(self, key: Key) -> bool:
@@ -239,10 +245,22 @@ class _AccessSearch:
                 if with_data:
                     yield f"Removing {name} also deletes {join_names(list(map(describe, with_data)))}, which needs it."
         for needs_data_option, entries in removable.items():
-            yield f"To remove: {removal_command(replace(request, with_data=needs_data_option), entries)} {FORCE}"
-        if memberships := [membership_key(each.entry, group).pattern for each in trials for group in each.revoked]:
+            command = destroy_command(replace(request, with_data=needs_data_option), self._keys_of(entries))
+            yield f"To remove: {command} {FORCE}"
+        revoked = [LedgerEntry(key=membership_key(each.entry, group)) for each in trials for group in each.revoked]
+        if memberships := self._keys_of(revoked):
             options = shlex.join(word for key in memberships for word in ("--prune-existing", key))
             command = existing_command(request, "apply", request.max_prune, memberships)
             yield f"To remove: {command or f'repeat this command with {options}'}"
-        keys = shlex.join(trial.entry.shown.pattern for trial in trials)
+        keys = shlex.join(self._keys_of([trial.entry for trial in trials]))
         yield f"To stop tracking: {self._plan.orphans.forget_command} {keys}"
+
+    def _keys_of(self, entries: Sequence[LedgerEntry]) -> list[str]:
+        """Return the keys of `entries` for a command. Several hosts become `*` if no other host has the resource."""
+        ledger, own = self._remover.ledger, {entry.key for entry in entries}
+        counts = Counter(entry.key.id for entry in entries if not entry.is_hidden)
+        shared = {name for name, count in counts.items() if count > 1}
+        others = {Key(scope, *name) for scope in ledger.scopes(self._basis.stack) for name in shared} - own
+        shared -= {key.id for key in ledger.find(list(others))}
+        keys = (entry.shown._replace(scope="*") if entry.key.id in shared else entry.shown for entry in entries)
+        return list(dict.fromkeys(key.pattern for key in keys))

@@ -9,6 +9,7 @@ cannot work with.
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from contextlib import closing
 
 from pyplay.base.dataclass import replace
 from pyplay.base.diagnostics.errors import OptionsError
@@ -22,7 +23,7 @@ from pyplay.run.console import Console
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.steps import Basis, HostStatus, Plan
 from pyplay.state.plan.render.access_lines import controls_access
-from pyplay.state.recording.api import LastDeclared
+from pyplay.state.recording.api import LastDeclared, git_of, open_ledger
 from pyplay.state.recording.worker.api import check_removals, refuse
 from pyplay.state.removal.common.existing import check_names
 from pyplay.state.removal.common.suggested_commands import existing_command, suspects_note
@@ -31,12 +32,14 @@ from pyplay.state.removal.execute.notified_handlers import with_handlers
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.probing_existing import probe_orphans
 from pyplay.state.removal.execute.remover import Remover
-from pyplay.state.removal.left_access import with_left_access
+from pyplay.state.removal.left_access import report_left_access, with_left_access
+from pyplay.state.removal.orphans.coverage import PlanCoverage
 from pyplay.state.removal.orphans.search import search_ledger
 from pyplay.state.removal.orphans.trace import Trace
-from pyplay.state.removal.remaining_files import notes_on, remaining_files, removed_from
 from pyplay.state.removal.rolling_prune import rolling_notes, with_rolling_plays
 lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.gone_tasks import GoneTasks
+lazy from pyplay.state.removal.left_effects import ended_effects, failure_note, notes_on, remaining, report_left_effects
 lazy from pyplay.state.removal.replacements import replacing
 
 
@@ -68,13 +71,14 @@ def with_removals(
 ) -> Plan:
     """Return `plan` with its orphans and replacements. Removals are probed on the hosts. Raises AuthorError."""
     remover = Remover(project, console, ledger)
-    orphans, kept_for_doubt = _find_orphans(remover, plan, basis, trace)
+    coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
+    orphans, kept_for_doubt = _find_orphans(remover, coverage, basis, trace)
     plan = _with_probed(remover, plan, basis, orphans)
     plays_by_host = {name: host.plays for name, host in plan.hosts.items()}
     removals = with_handlers(project, plays_by_host, plan.orphans.removals)
     if orphans.prunes:  # the plan is made with `--prune`
         removals = with_rolling_plays(remover, plan, trace, removals)
-        plan = _with_remaining_files(remover, plan, basis.stack, removals)
+        plan = _with_left_effects(remover, plan, coverage, trace, removals)
     notes = (*plan.orphans.notes, *rolling_notes(removals))
     command = existing_command(project.request, "apply", _max_prune_with_existing(project, removals))
     removals = _with_old_marked(ledger, basis.stack, (*removals, *kept_for_doubt), prunes=orphans.prunes)
@@ -83,12 +87,29 @@ def with_removals(
     return replace(plan, orphans=with_left_access(remover, plan, basis, trace)) if orphans.prunes else plan
 
 
-def _with_remaining_files(remover: Remover, plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
-    """Return `plan` with the observed files that deleted tasks have created, and that `removals` do not remove."""
-    files = remaining_files(remover.ledger, stack, plan.hosts, removals, removed_from(remover.project, plan))
-    paths = tuple((machine, file.path) for machine, file in files)
-    notes = (*plan.orphans.notes, *notes_on(files))
-    return replace(plan, orphans=replace(plan.orphans, notes=notes, remaining_files=paths))
+def report_leftovers(project: Project, console: Console, orphans: Orphans) -> int:
+    """Print what a successful prune has left that is not harmless, and return the exit code. Raises AuthorError."""
+    if not (orphans.access_trials or orphans.left_effects):
+        return 0
+    with closing(open_ledger(project)) as ledger:
+        remover = Remover(project, console, ledger)
+        return max(report_left_effects(remover, orphans.left_effects), report_left_access(remover, orphans))
+
+
+def _with_left_effects(
+    remover: Remover, plan: Plan, coverage: PlanCoverage, trace: Trace, removals: Sequence[Removal]
+) -> Plan:
+    """Return `plan` with what the commands of deleted tasks and dropped items have done, and `removals` leave."""
+    find_ended = GoneTasks(remover, coverage, trace).find
+    ended = list(ended_effects(remover.ledger, coverage.stack, plan.hosts, removals, find_ended))
+    left = remaining(remover, ended, removals)
+    orphans = replace(
+        plan.orphans,
+        notes=(*plan.orphans.notes, *notes_on(left), *failure_note(left)),
+        ended_effects=tuple((each.machine, each.effect.id) for each in ended),
+        left_effects=tuple(left),
+    )
+    return replace(plan, orphans=orphans)
 
 
 def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *, prunes: bool) -> tuple[Removal, ...]:
@@ -160,14 +181,16 @@ def _check_prevent_destroy(ledger: Ledger, removals: Sequence[Removal]) -> None:
     refuse(error for scope, group in groups for error in check_removals(group, ledger.entries(scope), "--prune"))
 
 
-def _find_orphans(remover: Remover, plan: Plan, basis: Basis, trace: Trace) -> tuple[Orphans, list[Removal]]:
+def _find_orphans(
+    remover: Remover, coverage: PlanCoverage, basis: Basis, trace: Trace
+) -> tuple[Orphans, list[Removal]]:
     """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt."""
-    project = remover.project
+    project, plan = remover.project, coverage.plan
     # Only a plan of the whole playbook can find orphans.
     is_partial = restricting_option(project) or plan.undecided_plays or not plan.is_complete
     if not is_partial:
         may_remove = project.request.prune or _may_replace(project, plan)
-        return search_ledger(remover, plan, basis, trace, with_members=may_remove)
+        return search_ledger(remover, coverage, basis, trace, with_members=may_remove)
     if not project.request.prune:
         return Orphans(), []
     if plan.is_complete:

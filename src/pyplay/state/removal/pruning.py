@@ -23,7 +23,7 @@ from pyplay.report.shown import join_names
 from pyplay.run.pending_work.tracker import PendingTracker
 from pyplay.scheduler.batch import Batch
 from pyplay.state.calls.direct_calls import OpenPlay
-from pyplay.state.inspection.observed import forget_files
+from pyplay.state.inspection.observed import forget_effects
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_machine, by_scope
 from pyplay.state.recording.api import LastDeclared, pending_store
 from pyplay.state.removal.common.batches import RemovalBatch, Schedule
@@ -87,7 +87,7 @@ def prune(
     else:
         code = _prune_after_plays(remover, playbooks, recording, orphans, tasks)
     if not (code or remover.reporter.code):
-        forget_files(remover.ledger, set(orphans.remaining_files))
+        forget_effects(remover.ledger, set(orphans.ended_effects))
     if remover.recorder.done or remover.has_run:
         remover.reporter.print_line(f"{_verb(remover)}: {remover.recorder.totals}.")
     is_locked_out = remover.guard and remover.guard.locked_out

@@ -16,12 +16,14 @@ from pyplay.state.recording.api import (
     AppliedActions,
     AppliedReversals,
     FirstScans,
+    NewEffects,
     Refresh,
     StepSignatures,
     findings_of_rebuilt,
     read_unchecked,
 )
 from pyplay.state.recording.worker.api import steps_of
+from pyplay.state.removal.api import Reverts
 from pyplay.tasks.contract.exit_codes import INTERRUPTED
 from pyplay.tasks.contract.messages import TaskResult
 
@@ -73,6 +75,23 @@ class SavedPlan(ApplyFeature):
         ledger, fingerprint = self.recording.ledger, self.recording.fingerprint
         if fingerprint and not self.apply.observer.may_have_acted:
             APPLIED.edit(ledger, fingerprint, lambda _: None)
+
+
+class Effects(ApplyFeature):
+    """Records what commands and undescribed modules have done, so that a prune can name it once they are gone."""
+
+    def begin(self) -> None:
+        self._effects = NewEffects(self.apply.project, self.recording.recorder)
+
+    def result_received(self, result: TaskResult) -> None:
+        if not isinstance(self.apply.source, Reverts):  # a rollback only repeats tasks that are recorded
+            self._effects.add(result)
+
+    def tasks_aborted(self) -> None:
+        self.tasks_ended()
+
+    def tasks_ended(self) -> None:
+        self._effects.write(self.recording.ledger)
 
 
 class Triggers(ApplyFeature):

@@ -43,6 +43,7 @@ CONTRADICTED = 6
 FEATURES: Sequence[type[ApplyFeature]] = (
     features.ChangedTasks,
     features.SavedPlan,
+    features.Effects,
     Removals,
     # The rest follows the removals, because a removal refuses an entry that has changed since the plan.
     features.Triggers,

@@ -34,7 +34,7 @@ from pyplay.state.lifecycle.item_rules import ItemRules
 from pyplay.state.lifecycle.triggers import TaskRunFactory
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.plan.render.contradictions import halting_result
-from pyplay.state.recording.worker.api import Attachments, TaskRecorder, contacts_host, notes_of, steps_of
+from pyplay.state.recording.worker.api import Attachments, TaskRecorder, contacts_host
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.contract.outcome import without_internal_keys
 from pyplay.tasks.contract.uncertainty import Upcoming
@@ -216,7 +216,8 @@ class AppliedTask(TaskHooks):
         if not checks.exemption.granted:
             return result
         mark = Step(address=self._run.task.address, verdict=Verdict.UNDECIDED, open_ended=True)
-        return replace(result, attachments=Attachments((*steps_of(result), mark), notes_of(result)))
+        attachments: Attachments = result.attachments or Attachments()
+        return replace(result, attachments=attachments._replace(steps=(*attachments.steps, mark)))
 
     def _with_versions(self, finished: TaskResult) -> TaskResult:
         """Add `Versions` for what the task sets or registers to `finished`. Its items have added those for facts."""

@@ -24,7 +24,7 @@ from pyplay.base.source.shapes import is_map
 from pyplay.base.user_key import KEY_FILE_VARIABLE, KEY_VARIABLE, DecryptionError, Key
 
 FORMAT = "pyplay-plan"
-FORMAT_VERSION = 10
+FORMAT_VERSION = 11
 MANIFEST = "manifest.json"
 SIGNATURE = "signature"
 UPGRADE = "upgrade pyplay, or make a new plan"

@@ -15,12 +15,14 @@ from pyplay.base.diagnostics.model import Origin
 from pyplay.history.pending_work import PendingKind, PendingWork
 from pyplay.language.inventory.fragment import Fragment, GroupPart
 from pyplay.ledger.checkout import Checkout
+from pyplay.ledger.kinds.observed import Effect, EffectFile
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership, Unreadable
 from pyplay.ledger.resources.model import Change, Resource, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
 from pyplay.state.plan.model.removals import (
     Advice,
     Disposition,
+    LeftEffect,
     Notifications,
     Orphans,
     Preserved,
@@ -78,6 +80,8 @@ RECORDS: Mapping[str, type] = {
     "debt": PendingWork,
     "debt-kind": PendingKind,
     "disposition": Disposition,
+    "effect": Effect,
+    "effect-file": EffectFile,
     "entry": LedgerEntry,
     "entry-key": Key,
     "expectation": Expectation,
@@ -88,6 +92,7 @@ RECORDS: Mapping[str, type] = {
     "inventory-group": GroupPart,
     "inventory-source": Fragment,
     "large-file": LargeFile,
+    "left-effect": LeftEffect,
     "neighbours": Preserved,
     "origin": Origin,
     "orphans": Orphans,
@@ -124,6 +129,7 @@ PARTS: Mapping[type, Mapping[str, type]] = {
 
 STORED_FIELD_NAMES: Mapping[type, Mapping[str, str]] = {
     Basis: {"suspect_machines": "void"},
+    Orphans: {"ended_effects": "remaining_files"},
     Plan: {"pending_handlers": "owed", "pending_work": "debts"},
     Removal: {"disposition": "fate", "new_claim": "heir", "preserved": "neighbours", "undo_digests": "kept"},
     Resource: {"undo_data": "kept"},

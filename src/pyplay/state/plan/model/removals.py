@@ -8,6 +8,7 @@ The package `removal` makes and carries out these values. They are defined here 
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
@@ -16,6 +17,7 @@ from typing import Any
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source.shapes import JsonObject
+from pyplay.ledger.kinds.observed import Effect
 from pyplay.ledger.model import ACTION, Claim, Key, LedgerEntry
 from pyplay.ledger.resources.model import Attributes, ResourceId
 from pyplay.ledger.resources.undo import UndoRule
@@ -143,6 +145,7 @@ class Removal:
         returns: Whether an undo restores the resource, which a task, a prune or a destroy removed.
         remains: Whether a forgotten resource is still on its host, so that the ledger marks it as left.
         revoked: For a user who stays, the appended groups that no task declares any more. Nothing else is restored.
+        links: The path and the target of each link that goes with the resource, because it would dangle.
         before: The recorded lifecycle actions that run before the removal.
         after: The recorded lifecycle actions that run after the removal.
         rolling_play: In a prune, the address of the rolling play that makes the removal in its host's batch, if any.
@@ -170,6 +173,7 @@ class Removal:
     returns: bool = False
     remains: bool = False
     revoked: tuple[str, ...] = ()
+    links: tuple[tuple[str, str], ...] = ()
     before: tuple[Mapping[str, Any], ...] = ()
     after: tuple[Mapping[str, Any], ...] = ()
     rolling_play: str = ""
@@ -258,6 +262,33 @@ def by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
     return _grouped(removals, lambda removal: removal.machine)
 
 
+@dataclass(frozen=True, slots=True)
+class LeftEffect:
+    """An `effect` on `machine` whose task or loop item is gone. `is_dropped` says that only the item is."""
+
+    machine: str
+    effect: Effect
+    is_dropped: bool = False
+
+    @property
+    def fails_prune(self) -> bool:
+        """Whether a prune exits with 2 for it. A deleted task without any known file may have been a mere restart."""
+        return (self.is_dropped or bool(self.effect.files)) and not self.effect.is_harmless
+
+    @property
+    def claim(self) -> Claim:
+        """A claim that stands for its task, and has the route over which its files can be read."""
+        effect = self.effect
+        return Claim(
+            stack=effect.stack,
+            host=effect.host,
+            address=effect.address,
+            machine=self.machine,
+            binding=effect.binding,
+            route=json.loads(effect.route),
+        )
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Orphans:
     """What a plan says about the resources whose claims have ended.
@@ -272,7 +303,8 @@ class Orphans:
     `existing_command` removes those that existed before the first apply. It is empty if it would need a `-e` value.
     With `defers_handlers`, the handlers only become pending.
 
-    `remaining_files` has the machine and path of each file that a removed task has created. A prune names it once.
+    `ended_effects` has the machine and id of each `Effect` whose task or item is gone, which the prune forgets.
+    `left_effects` has what remains of them on the hosts.
 
     `left_access` has the lines that name the orphans which still grant access after the prune, and `access_advice`
     those that say what to do about them. `access_trials` has their forced removals, which are only ever probed.
@@ -286,7 +318,8 @@ class Orphans:
     forget_command: str = ""
     existing_command: str = ""
     defers_handlers: bool = False
-    remaining_files: tuple[tuple[str, str], ...] = ()
+    ended_effects: tuple[tuple[str, str], ...] = ()
+    left_effects: tuple[LeftEffect, ...] = ()
     access_trials: tuple[Removal, ...] = ()
     left_access: tuple[str, ...] = ()
     access_advice: tuple[str, ...] = ()

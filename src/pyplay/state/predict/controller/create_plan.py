@@ -303,7 +303,8 @@ class _LedgerPlanning:
         # the plan is `only_shown`, that is, neither saved nor applied.
         self._view.signs_steps = not (project.request.only_shown and applied.is_empty)
         standing = StandingSteps(applied, handlers.keys() | other_work.keys())
-        needed_trace = trace if ledger.scopes(self._stack) else None  # without entries, there are no orphans
+        # Without entries, there are no orphans. A prune also looks for commands that are gone.
+        needed_trace = trace if self._project.request.prune or ledger.scopes(self._stack) else None
         plan = _run_planning(
             project,
             self._console,

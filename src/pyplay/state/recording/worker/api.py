@@ -34,6 +34,7 @@ lazy from pyplay.state.recording.worker.item_recorder import (
 )
 lazy from pyplay.state.recording.worker.known_claims import KnownClaims
 lazy from pyplay.state.recording.worker.ledger_view import LedgerView
+lazy from pyplay.state.recording.worker.loop_items import UNKNOWN_ITEM
 lazy from pyplay.state.recording.worker.protected_calls import check_unprotected
 lazy from pyplay.state.recording.worker.protection import (
     RULE,

@@ -63,6 +63,7 @@ class TaskReads(NamedTuple):
         options: The reads of the other options that may go into the name of a resource: `flavor`.
         conditions: The reads of all its conditions, each with the digest of the condition.
         false_conditions: The digests of the conditions that were false, for the task or for an item.
+        loop: The reads of its loop: `sites`.
     """
 
     deciding: frozenset[Read] = frozenset()
@@ -71,6 +72,7 @@ class TaskReads(NamedTuple):
     options: frozenset[Read] = frozenset()
     conditions: frozenset[tuple[str, Read]] = frozenset()
     false_conditions: frozenset[str] = frozenset()
+    loop: frozenset[Read] = frozenset()
 
     @property
     def all(self) -> frozenset[Read]:
@@ -122,7 +124,8 @@ class Attachments(NamedTuple):
         watch_limits: In an apply, each host on which the list of changed files is incomplete, with the reason.
         skipped_items: In a plan with a ledger, the key of each loop item that was skipped, or else a digest of it.
         outside_results: In a plan with a ledger, the worker's new `OutsideCalls.results`.
-        variable_reads: For a task in a plan with `--skip-unchanged`, the variables that it has read.
+        variable_reads: The variables that a task has read, if `LedgerView.notes_variable_reads` is set.
+        loop_items: In a run with a ledger, what identifies each item of the task's loop. See `loop_items`.
     """
 
     steps: tuple[Step, ...] = ()
@@ -134,6 +137,7 @@ class Attachments(NamedTuple):
     skipped_items: tuple[str, ...] = ()
     outside_results: tuple[tuple[str, str], ...] = ()
     variable_reads: VariableReads = NO_VARIABLE_READS
+    loop_items: tuple[str, ...] = ()
 
 
 def steps_of(result: TaskResult | ItemOutcome) -> tuple[Step, ...]:

@@ -140,6 +140,7 @@ class _LoggedTask(ReadLog):
             options=frozenset(by_field["options"]),
             conditions=frozenset(conditions),
             false_conditions=frozenset(map(_digest, self._false_conditions)),
+            loop=frozenset(self.parts.get(("loop",), ())),
         )
 
     def _field_of(self, part: Part) -> str:

@@ -15,6 +15,7 @@ from pyplay.state.calls.secrecy import protect_prompt_answers
 from pyplay.state.plan.snapshot.replay_keys import ReplayKey
 from pyplay.state.recording.worker.attachments import Attachments, steps_of
 from pyplay.state.recording.worker.item_recorder import ItemRecorder, replay_key_of
+from pyplay.state.recording.worker.loop_items import loop_items_of
 from pyplay.tasks.contract.messages import TaskResult
 from pyplay.tasks.item_outcome import ItemOutcome
 from pyplay.tasks.item_run import ItemRun
@@ -70,14 +71,15 @@ class TaskRecorder:
         ):
             finished = replace(finished, result={**finished.result, "changed": True})
         steps = tuple(step for ended in run.outcomes for step in steps_of(ended))
-        if not steps:
+        items = () if view is None else loop_items_of(run.task, (variables for _, variables in self.positions.values()))
+        if not (steps or items):
             return finished
         host = str.__str__(run.host)
         notes = None
         if view is not None:
             notes = view.notes(host, steps)
             view.lifecycle.result_received(host, steps)
-        return replace(finished, attachments=Attachments(steps if sends_steps else (), notes))
+        return replace(finished, attachments=Attachments(steps if sends_steps else (), notes, loop_items=items))
 
 
 class RecordedTask(TaskHooks):

@@ -38,6 +38,8 @@ class Selection:
         }
         self._exact_keys = {keys_by_name[name] for name in names if name in keys_by_name}
         self._names = {keys_by_name[name]: name for name in names if name in keys_by_name}  # as they are reported
+        on_all_hosts = (entry.key for entry in entries if entry.shown._replace(scope="*").pattern in names)
+        self._forcible = self._exact_keys.union(on_all_hosts)
         patterns = [name for name in names if name not in keys_by_name]
         self._existing = ExistingResources(ledger, patterns)
         for pattern in patterns:
@@ -50,10 +52,11 @@ class Selection:
     def with_force(self, removal: Removal) -> Removal:
         """Return `removal` as `--force` changes it.
 
-        A resource that pyplay did not create needs its exact key. A pattern only acts like `--prune-existing` on it.
+        A resource that pyplay did not create needs its exact key, whose host may be `*`. Any other pattern only acts
+        like `--prune-existing` on it.
         """
         is_own = removal.key in self._names and removal.entry.ownership is Ownership.OWNED
-        return forced(removal) if is_own or removal.key in self._exact_keys else self._existing.applied_to(removal)
+        return forced(removal) if is_own or removal.key in self._forcible else self._existing.applied_to(removal)
 
     @property
     def named(self) -> Collection[Key]:
@@ -80,7 +83,7 @@ class Selection:
         """Return the names given to `--only` whose resources will still have pyplay's changes after `removals`."""
         reverted: set[Key] = set()
         for removal in removals:
-            is_forced = force and removal.key in self._exact_keys
+            is_forced = force and removal.key in self._forcible
             if removal.changes or removal.gone or _has_nothing_to_revert(removal.entry, force=is_forced):
                 reverted.add(removal.key)
         # A pattern also matches the resources of hosts outside `--limit`, which have no removal.

@@ -29,10 +29,15 @@ def with_commands(orphans: Orphans, request: RunRequest, stack: str) -> Orphans:
 
 def removal_command(request: RunRequest, entries: Iterable[LedgerEntry]) -> str:
     """Return the command that removes the resources of `entries`. It uses the same ledger and hosts as `request`."""
+    return destroy_command(request, (entry.shown.pattern for entry in entries))
+
+
+def destroy_command(request: RunRequest, keys: Iterable[str]) -> str:
+    """Like `removal_command`, for the resources that the patterns `keys` match."""
     words = ["pyplay", "destroy", *request.playbooks]
     words += _options(request, (*_HOST_OPTIONS, *_LEDGER_OPTIONS, "stack", "with_data"))
-    for entry in entries:
-        words += ["--only", entry.shown.pattern]
+    for key in keys:
+        words += ["--only", key]
     return shlex.join(words)
 
 

@@ -18,8 +18,8 @@ from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
 from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.state.plan.model.removals import Advice, Disposition, Removal
 from pyplay.state.plan.model.reports import reports_of
-from pyplay.state.removal.common.access import can_log_in, grants_access
 from pyplay.state.removal.common.existing import ExistingResources
+from pyplay.state.removal.common.harmless import can_log_in, is_harmless
 from pyplay.state.removal.orphans.evidence import Reason
 lazy from pyplay.state.removal.execute.remover import Remover
 lazy from pyplay.state.removal.orphans.scope_claims import ScopeClaims
@@ -56,7 +56,7 @@ def with_revocations(
             continue
         is_removed = orphan is not None and orphan.disposition is Disposition.REMOVE
         is_managed = not (orphan or entry.ended)  # a user has `ended` claims if an earlier prune left the account
-        if is_removed or (not is_managed and grants_access(remover.ledger, entry)):
+        if is_removed or not (is_managed or is_harmless(remover, entry)):
             continue  # the whole account is removed, or is reported as access that remains
 
         planned = _planned_claims(remover, scope, entry)

@@ -77,6 +77,21 @@ class RemainingDoubts(UncertainTasks):
         elif not doubt:
             self._doubt_fallbacks(evaluation, doubt_about)
 
+    def is_decision(self, evaluation: Evaluation) -> bool:
+        """Whether all that `evaluation` omits follows from complete configuration."""
+        reads = (
+            evaluation.reads.guards if evaluation.is_skipped and evaluation.reads.guards else evaluation.reads.deciding
+        )
+        has_doubt = self._doubt_by_evaluation[evaluation] or evaluation in self.withheld
+        return not (has_doubt or self._findings_in(reads, evaluation.task) or self._has_state(reads))
+
+    def findings_of_loop(self, evaluation: Evaluation) -> set[str] | None:
+        """Return the `findings` of the loop alone, or None if it may lack items for any other reason."""
+        reads, task = evaluation.reads.loop, evaluation.task
+        doubt = self._doubts.about(reads, self._loader.plays[task.play_id], has_facts=evaluation.has_facts)
+        unexplained = (read for read in reads if not self._findings_in([read], task))
+        return None if doubt or self._has_state(unexplained) else self._findings_in(reads, task)
+
     def _is_withheld(self, evaluation: Evaluation) -> bool:
         """Whether a failure or the host's state may have kept the task from declaring a resource."""
         task = evaluation.task

@@ -19,10 +19,10 @@ from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.basis import hosts_by_scope, planned_hosts
 from pyplay.state.plan.model.removals import Advice, Disposition, Orphans, Removal
 from pyplay.state.plan.model.steps import Basis, Plan, Verdict
-from pyplay.state.recording.api import ClaimId, git_of
-from pyplay.state.removal.common.access import grants_access
+from pyplay.state.recording.api import ClaimId
 from pyplay.state.removal.common.batches import current_schedule
 from pyplay.state.removal.common.existing import ExistingResources
+from pyplay.state.removal.common.harmless import is_harmless
 from pyplay.state.removal.common.needs import needs_of
 from pyplay.state.removal.common.order import in_order
 from pyplay.state.removal.common.retention import decide
@@ -40,14 +40,13 @@ lazy from pyplay.state.removal.orphans.experiment import Experiment
 
 
 def search_ledger(
-    remover: Remover, plan: Plan, basis: Basis, trace: Trace, *, with_members: bool
+    remover: Remover, coverage: PlanCoverage, basis: Basis, trace: Trace, *, with_members: bool
 ) -> tuple[Orphans, list[Removal]]:
     """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt.
 
-    `plan` must cover the whole playbook. Unless `with_members` is true, an archive stands for its files.
+    The plan of `coverage` must cover the whole playbook. Unless `with_members` is true, an archive stands for its files.
     """
-    project = remover.project
-    ledger = remover.ledger
+    project, ledger, plan = remover.project, remover.ledger, coverage.plan
     prunes = project.request.prune
     removals: list[Removal] = []
     kept_for_doubt: list[Removal] = []
@@ -56,7 +55,6 @@ def search_ledger(
     # The claims that no task declares any more, each as (host, `Claim.order`). The apply records them in the ledger.
     undeclared: list[ClaimId] = []
     left_count = 0  # the number of resources that earlier prunes have left
-    coverage = PlanCoverage(remover, plan, basis.stack, trace, git_of(project))
     causes = None  # finds out why each orphan is no longer declared; made for the first orphan
     # The pre-existing resources that the user has named for removal, with `--prune-existing` or its setting.
     existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
@@ -172,12 +170,12 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
 def _with_commands(remover: Remover, staying: Sequence[Removal], existing: ExistingResources) -> Iterator[Removal]:
     """Yield the kept resources that pyplay has changed, each with a `pyplay destroy --only` line, in a safe order.
 
-    A pre-existing resource gets no such line. It is yielded only if it grants access, or `--prune-existing` names it.
+    A pre-existing resource gets no such line. It is yielded unless it is harmless, or if `--prune-existing` names it.
     But its claim may block another removal, as that of `~/.profile` keeps its owner's account. So the account's command
     names the file too, which drops the file's claim and leaves it on the host.
     """
     unchanged = (kept for kept in staying if kept.entry.ownership is Ownership.OBSERVED)
-    yield from (kept for kept in unchanged if existing.has(kept.entry) or grants_access(remover.ledger, kept.entry))
+    yield from (kept for kept in unchanged if existing.has(kept.entry) or not is_harmless(remover, kept.entry))
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}
     entries_by_command = [[kept.entry] for kept in listed]

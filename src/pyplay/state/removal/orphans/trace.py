@@ -17,7 +17,7 @@ from pyplay.language.playbook.addresses import Address
 from pyplay.language.playbook.model import Task, TaskKind
 from pyplay.language.playbook.sections import Section
 from pyplay.state.plan.model.steps import Plan, Verdict
-from pyplay.state.recording.worker.api import NO_READS, TaskReads, reads_of, steps_of
+from pyplay.state.recording.worker.api import NO_READS, Attachments, TaskReads, steps_of
 lazy from pyplay.run.project import Project
 lazy from pyplay.scheduler.batch import Batch
 lazy from pyplay.tasks.contract.messages import TaskResult
@@ -38,6 +38,7 @@ class Evaluation(NamedTuple):
         earlier_doubt: A doubt from an earlier event that may have left variables unset, such as a rescued failure.
         has_facts: Whether the host's facts had been gathered.
         skipped_items: What identifies each loop item that was skipped.
+        loop_items: What identifies each item, if `recording.worker.loop_items` has that for the task.
     """
 
     task: Task
@@ -48,6 +49,7 @@ class Evaluation(NamedTuple):
     earlier_doubt: str = ""
     has_facts: bool = False
     skipped_items: tuple[str, ...] = ()
+    loop_items: tuple[str, ...] = ()
 
 
 class Trace:
@@ -106,9 +108,10 @@ class Trace:
         if result.failed or result.unreachable or result.upstream or _has_loaded_nothing(task, result):
             verdicts.add(Verdict.FAILURE)
         unfinished = next((verdict for verdict in _UNFINISHED if verdict in verdicts), None)
-        skipped_items = result.attachments.skipped_items if result.attachments else ()
+        attached: Attachments = result.attachments or Attachments()
+        evaluation = Evaluation(task, unfinished, result.skipped, attached.reads)
         self._add(
-            result.host, Evaluation(task, unfinished, result.skipped, reads_of(result), skipped_items=skipped_items)
+            result.host, evaluation._replace(skipped_items=attached.skipped_items, loop_items=attached.loop_items)
         )
         if unfinished is Verdict.FAILURE:
             self.failures.setdefault(result.host, f"the failure of '{task.label}' was ignored or rescued")

@@ -37,7 +37,7 @@ from pyplay.state.removal.execute.outcomes import without_claims
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
 from pyplay.state.removal.execute.remover import Remover
-from pyplay.state.removal.remaining_files import notes_on, remaining_files
+from pyplay.state.removal.left_effects import ended_effects, notes_on, remaining
 from pyplay.state.removal.rollback import remainder
 from pyplay.state.removal.rollback.access_warnings import access_warnings, by_hosts
 from pyplay.state.removal.rollback.newer_runs import NewerRuns
@@ -283,7 +283,8 @@ class Reverts:
         planned = self._planned
         affected = self._roles.affected & planned.hosts.keys()
         unreverted = self._unreverted_actions(remover, actions, affected)
-        files = remaining_files(self._ledger, self.share.target.stack, affected, removals, is_removed=lambda _: False)
+        ended = list(ended_effects(self._ledger, self.share.target.stack, affected, removals))
+        left = remaining(remover, ended, removals)
         self._leftovers = [
             *map(_leftover_of_action, unreverted),
             *remainder.backups(self._goals.values(), self._ledger),
@@ -291,8 +292,8 @@ class Reverts:
             *remainder.lost_data(self._goals.values(), remover),
             *remainder.missing_handlers(each for each in removals if not self.slots.get(each.key, _NO_SLOT).task),
         ]
-        self._certain_lines = [*notes_on(files), *self._unlisted_remains(plan, remover.project)]
-        self._named_files = {Key(machine, "path", file.path) for machine, file in files}
+        self._certain_lines = [*notes_on(left), *self._unlisted_remains(plan, remover.project)]
+        self._named_files = {Key(each.machine, "path", file.path) for each in left for file in each.effect.files}
         self._named_files.update(each.key for each in self._action_files)
         self._gone = {each.key for each in removals if each.gone}
         self._kept = self._reasons_to_keep(removals)
@@ -317,7 +318,7 @@ class Reverts:
             prunes=True,
             notes=(*notes, *self._held_lines()),
             unwanted=tuple((host, order) for host, order in plan.orphans.unwanted if host in affected),
-            remaining_files=tuple((machine, file.path) for machine, file in files),
+            ended_effects=tuple((each.machine, each.effect.id) for each in ended),
         )
         return replace(plan, orphans=orphans)
 
