@@ -32,6 +32,7 @@ _MAX_LENGTHS = {
     "directory": 8,
     "hooks": 8_192,
     "mtime": 24,
+    "linked": 200_000,
     "xattrs": 200_000,
     "file": 8_192,
     "password": 8_192,
@@ -42,7 +43,7 @@ _MAX_LENGTHS = {
     "links": 65_536,
     "admits_login": 0,
 }
-_ALWAYS_SECRET = ("content", "edits", "xattrs", "file", "password", "found")
+_ALWAYS_SECRET = ("content", "edits", "xattrs", "file", "password", "found", "linked")
 _MAX_EDITS_LENGTH = 1_500_000
 _MAX_EDITS = 100
 _MAX_INLINE = 256  # characters

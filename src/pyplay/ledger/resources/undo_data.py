@@ -37,6 +37,8 @@ class UndoData(TypedDict, total=False, closed=True):
     """The extended attributes of a removed path, packed."""
     mtime: str
     """The modification time of a removed path, in nanoseconds."""
+    linked: str
+    """The path and the text of each link that was removed together with a path, packed."""
 
     # Directories, archives and checkouts
     directory: str | bool

@@ -32,6 +32,26 @@ def mount_table() -> "list[tuple[str, str, int]]":
     return table
 
 
+def paths_on_the_way(path: str) -> object:
+    """Yield each path that resolving `path` comes to, before it is accessed. Links are followed."""
+    names = path.split("/")[::-1]
+    position, links = "/" if path.startswith("/") else os.getcwd(), 0
+    while names and links < _MAX_LINKS:
+        name = names.pop()
+        if name in ("", ".", ".."):
+            position = os.path.dirname(position) if name == ".." else position
+            continue
+        inner = os.path.join(position, name)
+        yield inner
+        try:
+            target = os.readlink(inner)
+        except (OSError, ValueError):
+            position = inner
+            continue
+        names += target.split("/")[::-1]
+        position, links = "/" if target.startswith("/") else position, links + 1
+
+
 class Mounts:
     """The present mounts. Each is tested at most once, when a path leads to it.
 
@@ -48,24 +68,11 @@ class Mounts:
 
     def blocking(self, path: str) -> str:
         """Return the silent mount point that `path` is or leads through, also by way of links, or else ""."""
-        names = path.split("/")[::-1]
-        position, links = "/" if path.startswith("/") else os.getcwd(), 0
-        while names and links < _MAX_LINKS:
-            name = names.pop()
-            if name in ("", ".", ".."):
-                position = os.path.dirname(position) if name == ".." else position
-                continue
-            inner = os.path.join(position, name)
+        for inner in paths_on_the_way(path):
             # An automounter mounts a directory when it is entered, so the table does not have it yet.
-            if (inner in self.doubtful or self.doubtful.get(position) == "autofs") and self._is_silent(inner):
+            is_mount = inner in self.doubtful or self.doubtful.get(os.path.dirname(inner)) == "autofs"
+            if is_mount and self._is_silent(inner):
                 return inner
-            try:
-                target = os.readlink(inner)
-            except (OSError, ValueError):
-                position = inner
-                continue
-            names += target.split("/")[::-1]
-            position, links = "/" if target.startswith("/") else position, links + 1
         return ""
 
     def _is_silent(self, point: str) -> bool:

@@ -45,6 +45,7 @@ from pyplay.state.removal.common.selection import Selection, count_left, left_no
 from pyplay.state.removal.common.stack_notes import stack_notes
 from pyplay.state.removal.common.suggested_commands import existing_command, with_commands
 from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.links import Links
 from pyplay.state.removal.execute.notified_handlers import (
     with_all_handlers,
     with_handlers_unless_warned,
@@ -167,7 +168,7 @@ class DestroyOperation:
         """Probe the removals. Keep what other hosts or other names of a machine still need."""
         removals = self.remover.shared.keep_aliased(self._decided)
         removals = self.remover.shared.keep_replicated(removals, lambda: self._schedule)
-        return probe_orphans(self.remover, removals, diff=diff)
+        return probe_orphans(self.remover, removals, Links(self.remover.ledger), diff=diff)
 
     def _stack_notes(self) -> list[str]:
         remover = self.remover

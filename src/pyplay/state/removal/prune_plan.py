@@ -28,6 +28,7 @@ from pyplay.state.recording.worker.api import check_removals, refuse
 from pyplay.state.removal.common.existing import check_names
 from pyplay.state.removal.common.suggested_commands import existing_command, suspects_note
 from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.links import Links
 from pyplay.state.removal.execute.notified_handlers import with_handlers
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.probing_existing import probe_orphans
@@ -127,13 +128,13 @@ def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *,
 def _with_probed(remover: Remover, plan: Plan, basis: Basis, orphans: Orphans) -> Plan:
     """Return `plan` with `orphans` and its replacements. Their removals are probed together, since they interact."""
     if not _may_replace(remover.project, plan):
-        orphans, _ = _probe_removals(remover, orphans, replaced=())
+        orphans, _ = _probe_removals(remover, plan, orphans, replaced=())
         return replace(plan, orphans=orphans)
     plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
     replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]
     # Keep the resources that are still in use under another inventory name of the same machine.
     replaced = remover.shared.keep_aliased(replaced, plan, basis.machines)
-    orphans, probed = _probe_removals(remover, orphans, replaced)
+    orphans, probed = _probe_removals(remover, plan, orphans, replaced)
     return replace(replacing.apply_probe_results(plan, basis.stack, probed), orphans=orphans)
 
 
@@ -142,9 +143,7 @@ def _may_replace(project: Project, plan: Plan) -> bool:
 
 
 def _probe_removals(
-    remover: Remover,
-    orphans: Orphans,
-    replaced: Sequence[Removal],
+    remover: Remover, plan: Plan, orphans: Orphans, replaced: Sequence[Removal]
 ) -> tuple[Orphans, Sequence[Removal]]:
     """Probe removals on their hosts, and return updated copies of `orphans` and `replaced`.
 
@@ -161,7 +160,7 @@ def _probe_removals(
         probed_replaced = probe(remover, replaced) if replaced else ()
         return replace(orphans, removals=others), probed_replaced
     _check_prevent_destroy(remover.ledger, others)
-    probed = probe_orphans(remover, [*replaced, *others], diff=True)
+    probed = probe_orphans(remover, [*replaced, *others], Links(remover.ledger, plan, exempt=replaced_keys), diff=True)
     # Without `--diff`, keep only the diffs of lines and of files that grant access. A line's resource is often named by
     # a digest, so the user needs the diff to see which line is removed.
     if not remover.project.options.diff:

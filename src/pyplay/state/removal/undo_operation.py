@@ -42,6 +42,7 @@ from pyplay.state.removal.common.batches import combined, playbook_rollouts
 from pyplay.state.removal.common.dispositions import keep_needed, keeps_change
 from pyplay.state.removal.common.suggested_commands import PRE_POST_OPTION
 from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.links import Links
 from pyplay.state.removal.execute.notified_handlers import with_all_handlers
 from pyplay.state.removal.execute.probing import probe
 from pyplay.state.removal.execute.reading import read_states
@@ -203,7 +204,7 @@ class UndoOperation:
         """Return the probed removals with their handlers and actions, and those that somebody has already made."""
         remover = self.remover
         decided = remover.shared.keep_aliased(decided)
-        probed = probe(remover, decided, diff=remover.project.request.diff)
+        probed = probe(remover, decided, diff=remover.project.request.diff, links=Links(remover.ledger))
         probed = self._changes.after_probe(probed, partial(read_states, remover))
 
         # A change that was reverted by hand needs no removal, but still notifies its handlers.

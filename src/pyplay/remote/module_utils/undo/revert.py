@@ -15,6 +15,7 @@ The argument `items` lists the resources. Each item has these keys:
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
 - `has_handlers`: whether its task notifies handlers, which may have compiled a file into a table beside it. The
   answer then has the suffixes of those `tables`.
+- `links`: the symbolic links that go with a path, if they still point to it.
 - `force`: whether it is removed even if it has changed.
 - `existing`: whether it existed before the first apply. Such a path stays if a package ships it.
 - `is_inexact`: whether a role, a task or a pattern names such a resource, and not its exact key.
@@ -40,6 +41,7 @@ from pyplay.remote.module_utils.undo import (
     account_checks,
     checkouts,
     groups,
+    links,
     packages,
     parts,
     paths,
@@ -67,6 +69,7 @@ _CHECKS = {
     "home": account_checks.report_home,
     "account_id": account_checks.check_id_is_free,
     "htpasswd_user": parts.expect_web_login_removal,
+    "links": links.find,
     "system_service": shipped.check_service,
     "unit_links": units.set_links,
 }
@@ -98,7 +101,7 @@ def _undo_batch(context, batch):
             return ["cannot be undone: files that the archive overwrote are not restored" if is_update else DONE]
         if batch[0]["kind"] in _CHECKS:
             return [_CHECKS[batch[0]["kind"]](context, batch[0])]
-        return [_UNDOERS[batch[0]["kind"]].undo(context, batch[0])]
+        return [links.undo_with_links(_UNDOERS[batch[0]["kind"]].undo, context, batch[0])]
     except (LeftInPlace, ModuleFailed, OSError) as error:
         return [error] * len(batch)
 

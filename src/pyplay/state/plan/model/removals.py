@@ -13,7 +13,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import field
 from enum import StrEnum
-from typing import Any
+from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import dataclass, replace
 from pyplay.base.source.shapes import JsonObject
@@ -56,6 +56,19 @@ class Preserved:
 NOTHING_PRESERVED = Preserved()
 
 
+class Link(NamedTuple):
+    """The symbolic link at `path`, whose content is `text`. If `is_hidden`, its path may reveal a secret."""
+
+    path: str
+    text: str
+    is_hidden: bool = False
+
+    @property
+    def shown(self) -> str:
+        """Its name for messages."""
+        return "(a secret name)" if self.is_hidden else self.path
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProbeFindings:
     """What a host has shown when a removal was tried in check mode.
@@ -66,6 +79,7 @@ class ProbeFindings:
         is_refused: Whether the removal fails in its own module, and not because the host cannot be reached.
         runs_on: Whether the resource defines a service that keeps running without it.
         may_lock_out: Whether pyplay's own login or its sudo may need the resource as it is.
+        links: The links that lead to a path that is removed.
     """
 
     diff: Mapping[str, Any] | None = None
@@ -73,6 +87,7 @@ class ProbeFindings:
     is_refused: bool = False
     runs_on: bool = False
     may_lock_out: bool = False
+    links: tuple[Link, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -145,7 +160,7 @@ class Removal:
         returns: Whether an undo restores the resource, which a task, a prune or a destroy removed.
         remains: Whether a forgotten resource is still on its host, so that the ledger marks it as left.
         revoked: For a user who stays, the appended groups that no task declares any more. Nothing else is restored.
-        links: The path and the target of each link that goes with the resource, because it would dangle.
+        own_links: The links that go with the resource, because the playbook has made them and they would dangle.
         before: The recorded lifecycle actions that run before the removal.
         after: The recorded lifecycle actions that run after the removal.
         rolling_play: In a prune, the address of the rolling play that makes the removal in its host's batch, if any.
@@ -173,7 +188,7 @@ class Removal:
     returns: bool = False
     remains: bool = False
     revoked: tuple[str, ...] = ()
-    links: tuple[tuple[str, str], ...] = ()
+    own_links: tuple[Link, ...] = ()
     before: tuple[Mapping[str, Any], ...] = ()
     after: tuple[Mapping[str, Any], ...] = ()
     rolling_play: str = ""
@@ -372,6 +387,7 @@ class RemovalAnswer:
         units: The services that are removed with a package, or the running ones of a removed unit file.
         dangles: Whether a working path becomes a link to something that the host does not have now.
         may_lock_out: See `ProbeFindings`.
+        links: See `ProbeFindings`.
     """
 
     status: Status
@@ -389,6 +405,7 @@ class RemovalAnswer:
     dangles: bool = False
     may_lock_out: bool = False
     quote: str = ""
+    links: tuple[Link, ...] = ()
 
     @property
     def is_complete(self) -> bool:

@@ -11,6 +11,7 @@ from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.shown import attributes_of
+from pyplay.report.shown import join_names
 from pyplay.state.plan.model.removals import IS_PUBLIC, NO_LONGER_EXISTS, Disposition, Orphans, Removal
 from pyplay.state.plan.render.access_lines import public_lines
 from pyplay.state.plan.render.private_files import counted
@@ -141,6 +142,11 @@ def _is_shown(removal: Removal) -> bool:
     return removal.disposition in _SHOWN and not (removal.new_claim is not None and removal.claim.along)
 
 
+def _links_of(removal: Removal) -> str:
+    names = [link.shown for link in removal.own_links if removal.changes]
+    return f"together with the link{'s' if names[1:] else ''} {join_names(names)}" if names else ""
+
+
 def removal_document(removal: Removal, hide: Hide) -> RemovalDocument:
     """Return the document of one removal. Actions appear only by name, since their arguments may be secret."""
     entry = removal.entry
@@ -151,7 +157,7 @@ def removal_document(removal: Removal, hide: Hide) -> RemovalDocument:
         "kind": entry.key.kind,
         "id": hide(entry.shown.identity),
         "fate": removal.disposition.value,
-        "reason": hide(removal.reason),
+        "reason": hide("; ".join(filter(None, (removal.reason, _links_of(removal))))),
         "task": hide(claim.shown_name),
         "implied": removal.is_implied,
         "attributes": _restored_attributes(removal, hide) if is_restored else [],

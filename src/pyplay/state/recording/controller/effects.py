@@ -155,12 +155,16 @@ def _restarts(step: Step) -> bool:
 
 
 def _merged(effects: Iterable[Effect]) -> list[Effect]:
-    """Return one effect for each task and item. Each file keeps its state from before the first change."""
+    """Return one effect for each task and item. A file keeps its state from before the first change.
+
+    A link gets that from before the last one, which shows that it no longer points where it did when it was created.
+    """
     merged: dict[tuple[str, ...], Effect] = {}
     for effect in effects:
         key = effect.stack, effect.host, effect.address or effect.id, effect.item
         older = merged.get(key, effect)
         files = {file.path: file for file in effect.files} | {file.path: file for file in older.files}
+        files |= {file.path: file for file in effect.files if file.before.startswith("link ")}
         merged[key] = effect._replace(
             files=tuple(files[path] for path in sorted(files)[:_MAX_FILES]),
             is_harmless=effect.is_harmless or older.is_harmless,

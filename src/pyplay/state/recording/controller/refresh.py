@@ -211,8 +211,11 @@ class Refresh:
         for scan in scans:
             for machine, earlier in scan.earlier.items():
                 self.baselines.earlier[machine] += earlier
-        for key in (removal.key for removal in removals):
+        for removal in removals:
+            key = removal.key
             self._has_acted = True
+            for link in removal.own_links:
+                self._own[key.scope].add_removed(link.path)
             if key.kind == "cron":
                 self.baselines.crontabs[key.scope].add(key.id.file)
             if key.kind in ("path", "acl", "patch") or kind_of(key.kind).is_part:

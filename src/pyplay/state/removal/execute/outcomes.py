@@ -52,7 +52,7 @@ def apply_probe(removal: Removal, outcome: RemovalAnswer, entries: Mapping[Key, 
     """
     if outcome.status is Status.DONE:
         removal = removal.with_probe(diff=outcome.diff, contents=outcome.contents, may_lock_out=outcome.may_lock_out)
-        return replace(removal, reason=outcome.reason, loss=outcome.loss)
+        return replace(removal.with_probe(links=outcome.links), reason=outcome.reason, loss=outcome.loss)
     if outcome.status is Status.GONE:
         reason = NO_LONGER_EXISTS if removal.disposition is Disposition.REMOVE else "there is nothing to restore"
         return replace(removal, disposition=Disposition.FORGET, reason=reason, gone=True)

@@ -23,11 +23,23 @@ from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.services import may_need_server, new_service_state
 from pyplay.state.removal.execute.outcomes import apply_probe, dependents_named
 lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.removal.execute.links import Links
 lazy from pyplay.state.removal.execute.remover import Remover
 
 
-def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:
-    """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
+def probe(
+    remover: Remover, removals: Sequence[Removal], *, diff: bool = False, links: Links | None = None
+) -> tuple[Removal, ...]:
+    """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed.
+
+    `links` decides about the links that would dangle. That may affect other removals, so all are then probed again.
+    """
+    probed = _probe(remover, removals, diff=diff, finds_links=links is not None)
+    settled = links.settled(removals, probed) if links else removals
+    return probed if list(settled) == list(removals) else _probe(remover, settled, diff=diff, finds_links=False)
+
+
+def _probe(remover: Remover, removals: Sequence[Removal], *, diff: bool, finds_links: bool) -> tuple[Removal, ...]:
     outcomes: dict[Key, RemovalAnswer] = {}
     removals = [_keep_if_undecryptable(remover.ledger, removal) for removal in removals]
     removals = list(_with_files_as_found(remover.ledger, removals))
@@ -43,7 +55,7 @@ def probe(remover: Remover, removals: Sequence[Removal], *, diff: bool = False) 
         outcomes.update(dict.fromkeys(keys, unanswered))
         outcomes.update(zip(keys, answers, strict=False))
 
-    remover.call_machines(removals, on_outcomes, check=True, diff=diff)
+    remover.call_machines(removals, on_outcomes, check=True, diff=diff, finds_links=finds_links)
     staying = _staying_dependents(remover.ledger, removals, outcomes)
     probed = [apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals]
     probed = [_with_reason_for_mode(each) if each.key in with_narrow_mode else each for each in probed]

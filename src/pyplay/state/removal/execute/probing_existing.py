@@ -18,19 +18,20 @@ from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import as_existing, left_in_place
 from pyplay.state.removal.common.existing import with_existing_name
 from pyplay.state.removal.execute.probing import probe
+lazy from pyplay.state.removal.execute.links import Links
 lazy from pyplay.state.removal.execute.remover import Remover
 
 
-def probe_orphans(remover: Remover, removals: Sequence[Removal], *, diff: bool) -> list[Removal]:
+def probe_orphans(remover: Remover, removals: Sequence[Removal], links: Links, *, diff: bool) -> list[Removal]:
     """Like `probe`. A resource that existed before stays if its host shows that it is not safe to delete."""
     removals = _with_unpacked_contents(remover.ledger, removals)
-    probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
+    probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff, links=links)
     refused = {each.key for each in probed if _is_needed_to_log_in(each)}
     # If the host refuses to delete a path that pyplay has changed, restore it instead.
     refused |= {each.key for each in probed if _is_refused(each) and _was_changed(each)}
     if refused:  # probe all again, since the other removals may depend on the ones that now stay
         removals = [_without_deleting(each) if each.key in refused else each for each in removals]
-        probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff)
+        probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff, links=links)
     return _with_probed_advice(remover, probed)
 
 

@@ -43,6 +43,7 @@ from pyplay.state.removal.common.order import RemovalOrder
 from pyplay.state.removal.common.undo_data import undo_data_of
 from pyplay.state.removal.common.undo_rules import bare_name
 from pyplay.state.removal.execute.assumed_successes import with_assumed_successes
+from pyplay.state.removal.execute.links import search_for
 from pyplay.state.removal.execute.lockout import may_grant_sudo, with_lockouts
 from pyplay.state.removal.execute.masked_errors import masked_error
 from pyplay.state.removal.execute.outcomes import UNREACHABLE, save_changes
@@ -55,6 +56,7 @@ from pyplay.state.removal.execute.undo_module import (
     build_undo_module,
     change_in,
     item_for,
+    links_in,
     outcome_of,
     size_of,
     uses_undo_module,
@@ -80,7 +82,8 @@ class RemovalCall:
     """Carries out `removals`. If `check` is set, it only predicts their outcomes, optionally with their `diff`.
 
     A removal is sent only to the machine that has reported its resource. With a `run`, each removal is first
-    recorded as a change of that run. With `stops`, no removal is tried after the first failure.
+    recorded as a change of that run. With `stops`, no removal is tried after the first failure. With the
+    `watched` directories, check mode also finds the links that would dangle.
     """
 
     def __init__(
@@ -92,6 +95,7 @@ class RemovalCall:
         check: bool,
         diff: bool = False,
         stops: bool = False,
+        watched: Sequence[str] | None = None,
     ) -> None:
         self._ledger = ledger
         self._removals = removals
@@ -99,6 +103,7 @@ class RemovalCall:
         self._check = check
         self._diff = diff
         self._stops = stops
+        self._watched = watched
         self._graph: RemovalOrder | None = None  # None until a removal fails; it then says which others have to wait
         self._leaving = {removal.key.id for removal in removals}  # the only resources that a module's call may affect
         self._recreated = {  # the resources that do not exist now, and that an undo creates again
@@ -124,12 +129,31 @@ class RemovalCall:
             outcomes = with_assumed_successes(self._removals, outcomes)
             if not connect.is_locked_out:
                 outcomes = await with_lockouts(connect, self._removals, outcomes)
+            outcomes = await self._with_links(connect, outcomes)
             pairs = zip(self._removals, outcomes, strict=False)
             return [outcome if self._shows_diff(removal) else replace(outcome, diff=None) for removal, outcome in pairs]
         if len(outcomes) == len(self._removals):  # there is no retry if the machine had to stop
             await self._retry_unrestored(connect, outcomes)
         pairs = zip(self._removals, outcomes, strict=False)
         return [await self._service_failure(removal) or outcome for removal, outcome in pairs]
+
+    async def _with_links(self, connect: DirectAccess, outcomes: list[RemovalAnswer]) -> list[RemovalAnswer]:
+        """Return the `outcomes` of check mode, with the links that lead to each path that is removed."""
+        done = (each for each, outcome in zip(self._removals, outcomes, strict=False) if outcome.status is Status.DONE)
+        removed = [
+            each for each in done if each.disposition is Disposition.REMOVE and kind_of(each.key.kind).is_container
+        ]
+        if not removed or self._watched is None:
+            return outcomes
+        route = min((each.claim for each in removed), key=lambda claim: claim.limited_user).route  # root's, if any
+        search = search_for(self._ledger, removed, self._watched)
+        await connect.identify(route)
+        [answer] = await self._call_undo_module(connect(route, check_mode=True), [search], saves=False)
+        links, keys = links_in(answer), {each.key for each in removed}
+        pairs = zip(self._removals, outcomes, strict=False)
+        return [
+            replace(outcome, links=links[each.key.identity]) if each.key in keys else outcome for each, outcome in pairs
+        ]
 
     async def _retry_unrestored(self, connect: DirectAccess, outcomes: list[RemovalAnswer]) -> None:
         """Retry the resources that could not be recreated, as long as one more succeeds. This updates `outcomes`."""

@@ -99,6 +99,7 @@ class Remover:
         *,
         check: bool,
         diff: bool = False,
+        finds_links: bool = False,
     ) -> None:
         """Run the module calls of `removals` on their machines. If `check` is true, they run in check mode.
 
@@ -130,8 +131,9 @@ class Remover:
                 _tell_guard(guard, machine, changed, open_play)
             on_outcomes(requested[machine], [each.worded_for(removal) for removal, each in answered])
 
+        watched = list(map(str, self.project.settings.watched_directories)) if finds_links else None
         calls: dict[str, Any] = {
-            name: RemovalCall(self.ledger, group, self.recorder.run, check=check, diff=diff)
+            name: RemovalCall(self.ledger, group, self.recorder.run, check=check, diff=diff, watched=watched)
             for name, group in requested.items()
         }
         # Scan the watched directories before a machine's first change, so that its baseline can be updated afterwards.

@@ -8,6 +8,7 @@ lines of its file, and for a package or unit file, the managed services.
 """
 
 import json
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -22,7 +23,16 @@ from pyplay.ledger.resources.model import Resource
 from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.remote.module_utils.readability import is_public
 from pyplay.state.calls.protocol import surveys_of
-from pyplay.state.plan.model.removals import IS_PUBLIC, Disposition, Obstacle, Preserved, Removal, RemovalAnswer, Status
+from pyplay.state.plan.model.removals import (
+    IS_PUBLIC,
+    Disposition,
+    Link,
+    Obstacle,
+    Preserved,
+    Removal,
+    RemovalAnswer,
+    Status,
+)
 from pyplay.state.removal.common.undo_data import applied_and_former
 from pyplay.state.removal.common.undo_rules import bare_name
 from pyplay.state.removal.execute.undo_by_module import MAX_REASON_LENGTH, with_loss
@@ -30,6 +40,7 @@ lazy from pyplay.tasks.hosts.access import HostAccess
 lazy from pyplay.transport.shipping.build import BuiltModule
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/revert.py"
+_MAX_LINKS = 10_000
 
 
 def uses_undo_module(removal: Removal) -> bool:
@@ -56,6 +67,7 @@ def item_for(removal: Removal, undo_data: UndoData, creator: str) -> dict[str, A
         "implied": removal.is_implied,  # no task has named it, as with a package's dependency
         # `--with-data` lets the host delete data only for a home, a package, or a resource that is forced.
         "with_data": removal.with_data and (is_home or removal.force or kind == "package"),
+        "links": [[link.path, link.text] for link in removal.own_links],
         "force": removal.force,
         "existing": removal.existing,
         "is_inexact": bool(removal.matched_by),
@@ -129,6 +141,19 @@ def outcome_of(answer: object) -> RemovalAnswer:
         dangles=bool(answer.get("dangles")),
         quote=shorten(str(answer.get("quote") or ""), MAX_REASON_LENGTH),
     )
+
+
+def links_in(answer: object) -> Mapping[str, tuple[Link, ...]]:
+    """Validate the answer to a search for links, and return them by the path to which they lead."""
+    rows = answer.get("links") if is_map(answer) else None
+    by_target: defaultdict[str, tuple[Link, ...]] = defaultdict(tuple)
+    for row in map(_texts, rows[:_MAX_LINKS] if is_list(rows) else ()):
+        match row:
+            case (path, text, target):
+                by_target[target] += (Link(path, text),)
+            case _:
+                continue
+    return by_target
 
 
 def change_in(answer: JsonObject, removal: Removal) -> Resource:

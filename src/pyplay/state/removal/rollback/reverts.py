@@ -32,6 +32,7 @@ from pyplay.state.recording.worker.api import RULE, Holding, Revert, Roles, chec
 from pyplay.state.removal.common.batches import Schedule, current_schedule
 from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.execute.actions import with_actions
+from pyplay.state.removal.execute.links import Links
 from pyplay.state.removal.execute.notified_handlers import with_handlers
 from pyplay.state.removal.execute.outcomes import without_claims
 from pyplay.state.removal.execute.probing import probe
@@ -257,7 +258,7 @@ class Reverts:
                 removals.append(kept if is_protected else removal)
         spared = remover.shared.keep_aliased(removals, plan, plan.ledger and plan.ledger.machines)
         spared = remover.shared.keep_replicated(spared, lambda: schedule, plan)
-        probed = probe(remover, spared, diff=remover.project.options.diff)
+        probed = probe(remover, spared, diff=remover.project.options.diff, links=Links(self._ledger, plan))
         return newer.after_probe(probed, partial(read_states, remover))
 
     def _hold_for(self, removals: Sequence[Removal]) -> None:
