@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator
 from typing import Any, NamedTuple, override
 
-from pyplay.base.source.shapes import is_map
+from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.addresses import value_digest
 from pyplay.ledger.kinds.base import DocumentKind, Stored
 from pyplay.ledger.kinds.renaming import Naming, Renaming
@@ -53,6 +53,7 @@ class Effect(NamedTuple):
         item: The digest that identifies the loop item, or "" without a loop.
         label: What may be shown of the item.
         files: The watched files that it has changed, and the path of its `creates`.
+        named: The absolute paths and patterns in its command line.
         notified_by: For a handler, its names and topics.
         is_harmless: Whether it has installed or removed packages, which explains its files.
         id: Identifies it for a plan, even if its address changes.
@@ -68,6 +69,7 @@ class Effect(NamedTuple):
     item: str = ""
     label: str = ""
     files: tuple[EffectFile, ...] = ()
+    named: tuple[str, ...] = ()
     notified_by: tuple[str, ...] = ()
     is_harmless: bool = False
     id: str = ""
@@ -128,10 +130,8 @@ def _observed_file(row: Any) -> ObservedFile:
 
 
 def _effect(row: Any) -> Effect:
-    effect = Effect(*row)
-    return effect._replace(
-        files=tuple(EffectFile(*file) for file in effect.files), notified_by=tuple(effect.notified_by)
-    )
+    effect = Effect._make(tuple(value) if is_list(value) else value for value in row)
+    return effect._replace(files=tuple(EffectFile(*file) for file in effect.files))
 
 
 def _effects_of(files: Iterable[ObservedFile], created: Container[str]) -> Iterator[Effect]:

@@ -10,7 +10,9 @@ rollback   `shares_of` divides it by revision, and `Reverts` adds to each plan w
 # ruff: noqa: F401
 # pyright: reportUnusedImport=false
 
+lazy from pyplay.state.removal.common.readers import ChangedPaths
 lazy from pyplay.state.removal.destroy_operation import DestroyOperation, open_destroy, refuse_stale
+lazy from pyplay.state.removal.execute.derived_files import DerivedFiles
 lazy from pyplay.state.removal.execute.removal_reporter import FAILED
 lazy from pyplay.state.removal.execute.remover import Remover
 lazy from pyplay.state.removal.orphans.trace import Trace

@@ -26,6 +26,7 @@ from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.recording.api import LastDeclared, git_of, open_ledger
 from pyplay.state.recording.worker.api import check_removals, refuse
 from pyplay.state.removal.common.existing import check_names
+from pyplay.state.removal.common.readers import repetition_note
 from pyplay.state.removal.common.suggested_commands import existing_command, suspects_note
 from pyplay.state.removal.execute.actions import with_actions
 from pyplay.state.removal.execute.links import Links
@@ -80,7 +81,7 @@ def with_removals(
     if orphans.prunes:  # the plan is made with `--prune`
         removals = with_rolling_plays(remover, plan, trace, removals)
         plan = _with_left_effects(remover, plan, coverage, trace, removals)
-    notes = (*plan.orphans.notes, *rolling_notes(removals))
+    notes = (*plan.orphans.notes, *rolling_notes(removals), *repetition_note(plan, removals if orphans.prunes else ()))
     command = existing_command(project.request, "apply", _max_prune_with_existing(project, removals))
     removals = _with_old_marked(ledger, basis.stack, (*removals, *kept_for_doubt), prunes=orphans.prunes)
     orphans = replace(plan.orphans, removals=removals, notes=notes, existing_command=command)

@@ -127,7 +127,9 @@ def _prune_after_plays(
     with remover.as_run(recording.stack, "prune", removals):
         handlers = RemovalHandlers(remover, recording.stack, playbooks, recording, tasks.answers)
         # This call sets up the workers for all hosts at once, since the retry below makes its batches in two parts.
-        handlers.runs.workers([RemovalBatch(hosts=[each.claim.host for each in removals], removals=removals)])
+        hosts = {each.claim.host for each in removals}.union(remover.derived.hosts if remover.derived else ())
+        handlers.runs.workers([RemovalBatch(hosts=sorted(hosts), removals=removals)])
+        handlers.rolling_plays = rolling_plays
 
         def carry_out(removals: Sequence[Removal], earlier: ByHost) -> int:
             if earlier:  # the hosts whose handlers have failed share one batch
@@ -192,6 +194,8 @@ def prune_batch(
     recording.recorder.changed += len(done)
     keep_work_of(done)
     store.save()
+    if remover.derived:
+        remover.derived.begin(done, batch.live)
     for host in dict.fromkeys(removal.claim.host for removal in done):
         own = [each for each in done if each.claim.host == host]
         named = [each for each in own if not each.is_implied] or own

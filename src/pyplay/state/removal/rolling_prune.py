@@ -10,8 +10,10 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from pyplay.base.dataclass import replace
 from pyplay.language.playbook.addresses import Address
 from pyplay.state.plan.model.removals import Removal, by_machine
-from pyplay.state.plan.model.steps import CONTROLLER, Plan, Verdict
+from pyplay.state.plan.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.state.removal.common.order import RemovalOrder
+from pyplay.state.removal.common.readers import ChangedPaths, only_looks
+from pyplay.state.removal.execute.handler_variables import registered_variables
 from pyplay.state.removal.execute.notified_handlers import read_by_handlers
 lazy from pyplay.state.removal.execute.remover import Remover
 lazy from pyplay.state.removal.orphans.trace import Trace
@@ -28,19 +30,33 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
     late = read_by_handlers(removals)
     safe_plays = {host: _safe_play(plan, trace, host) for host in {removal.claim.host for removal in removals}}
 
+    readers = list(ChangedPaths(removals).readers_in(plan))
+
+    def readers_of(removal: Removal) -> list[tuple[str, Step]]:
+        paths = ChangedPaths([removal])
+        return [reader for reader in readers if paths.are_read_by(*reader)]
+
     def may_go_in_batch(removal: Removal) -> bool:
         host, play = removal.claim.host, safe_plays[removal.claim.host]
         is_own = removal.key.scope in (host, CONTROLLER) and all(claim.host == host for claim in removal.claims)
         handler_plays = {handler_play for _, handler_play, _ in removal.notifications.handlers}
         is_of_play = handler_plays == {play} if handler_plays else Address(removal.claim.address).is_inside(play)
+        # Only the tasks of this play can be repeated in its batch.
+        writers = ((own, step) for own, step in readers_of(removal) if not only_looks(step))
+        is_of_play &= all(own == host and Address(step.address).is_inside(play) for own, step in writers)
         must_wait = removal.key in late or removal.probe.may_lock_out or removal.key.kind in IN_USE_UNTIL_RESTART
         return bool(play) and is_own and is_of_play and not (must_wait or remover.rules.is_replicated(removal))
 
     candidates = reversible(removals, may_go_in_batch)
-    # The batch matters only for a host on which the removals may restart something.
+    # The batch matters only for a host on which the removals may restart something, if only through a task
+    # that reads a removed path, or the result of its task.
     restarting = {
         each.claim.host for each in candidates if each.notifications.handlers or each.key.kind in _MAY_RESTART
     }
+    with_paths = [each for each in candidates if ChangedPaths([each])]
+    restarting.update(each.claim.host for each in with_paths if readers_of(each))
+    claims = [claim for each in with_paths for claim in each.claims]
+    restarting.update(host for host, _ in registered_variables(remover.project, claims))
     in_batch = {each.key for each in candidates if each.claim.host in restarting}
     return [
         replace(removal, rolling_play=safe_plays[removal.claim.host])

@@ -29,6 +29,8 @@ from pyplay.state.plan.model.reports import key_of
 from pyplay.state.plan.model.steps import Plan, Verdict
 from pyplay.state.removal.api import (
     FAILED,
+    ChangedPaths,
+    DerivedFiles,
     Remover,
     TaskOutcome,
     name_suspects,
@@ -45,8 +47,12 @@ class Removals(ApplyFeature):
     """Makes the plan's removals: the old resources of replacements, and the prune."""
 
     def observing(self, observer: Observer) -> Observer:
-        """Let rolling plays prune in their batches."""
+        """Let rolling plays prune in their batches, and log the tasks that a prune may have to repeat."""
         self._pruner = self._new_remover()
+        if self.apply.plan.orphans.has_work:
+            derived = self._pruner.derived = DerivedFiles(self._pruner, self.apply.plan, self.recording.stack)
+            self.recording.recorder.ledger_view.notes_variable_reads = bool(derived.hosts)
+            observer = derived.observing(observer, self.apply.observer.expect_handlers)
         return BatchPrune(observer, self.apply, self._pruner, self.recording)
 
     def end(self) -> None:
@@ -199,7 +205,7 @@ class BatchPrune(ForwardingObserver):
         if self._remover.reporter.code or self._progress.observer.contradicted or batch.context.failed_hosts.hosts:
             return
         ready = (host for host in hosts if self._has_applied_all(batch, host))
-        if removals := [removal for host in ready for removal in self._removals[batch.play.address, host]]:
+        if removals := [removal for host in ready for removal in self._removals.pop((batch.play.address, host))]:
             self._prune(batch, removals)
 
     def ignores_failure(self, iterator: PlayIterator, task: Task, result: TaskResult) -> bool:
@@ -231,6 +237,8 @@ class BatchPrune(ForwardingObserver):
             for removal in removals:
                 for host, _play, name in removal.notifications.handlers:
                     self._progress.observer.expect_handlers(host, batch.handlers.find(name))
+            for host, step in ChangedPaths(removals).readers_in(self._progress.plan):  # as among the `post_tasks`
+                self._progress.observer.unplanned.allow(host, [step])
             self._progress.observer.note_removals()
 
         prune_batch(self._remover, self._recording, batch, planned, pending=self._progress.pending, before=expect)

@@ -38,7 +38,7 @@ from pyplay.tasks.contract.uncertainty import UncheckedRound
 from pyplay.tasks.lookahead.early_answers import EarlyAnswers
 from pyplay.tasks.run_mode import RunMode, RunnableTask
 from pyplay.tasks.task_run import NO_GATE, TaskGate, TaskRun
-lazy from pyplay.state.recording.worker.api import LedgerView
+lazy from pyplay.state.recording.worker.api import LedgerView, WatchedTask
 
 
 class ApplyMode(RunMode):
@@ -135,7 +135,8 @@ class ApplyMode(RunMode):
         # Any other task runs for the first time, so it does not count as repeated.
         if task.attempt is not None and not exemption.granted:
             task = replace(task, attempt=replace(task.attempt, is_repeated=False))
-        return self._checked(TaskRun(context, task, host, gate), exemption)
+        run, checked = TaskRun(context, task, host, gate), partial(self._checked, exemption=exemption)
+        return WatchedTask(run, checked) if self.ledger_view and self.ledger_view.notes_variable_reads else checked(run)
 
     def _exemption_of(self, task: Task, host: str) -> PlanExemption:
         """Return the object that decides whether `task` runs unchecked. Under `strict`, no variable exempts it."""

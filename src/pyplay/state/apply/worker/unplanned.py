@@ -30,7 +30,7 @@ from pyplay.language.playbook.model import Block, Task
 from pyplay.language.playbook.walk import tasks_of
 from pyplay.scheduler.state import Frame, HostState, Phase
 from pyplay.state.apply.worker.plan_exemption import IN_HOSTVARS
-from pyplay.state.plan.model.steps import Plan
+from pyplay.state.plan.model.steps import Plan, Step
 from pyplay.state.recording.worker.api import steps_of
 from pyplay.tasks.contract.messages import Round, TaskResult
 from pyplay.tasks.contract.uncertainty import ANY_VARIABLE, UncheckedRound
@@ -143,7 +143,7 @@ class UnplannedTasks:
         if _ran_unchecked(result):
             self.allow(result.host, handlers)
 
-    def allow(self, host: str, tasks: Sequence[Task]) -> None:
+    def allow(self, host: str, tasks: Sequence[Task | Step]) -> None:
         """Let `tasks`, and those that they include, run unchecked on `host`."""
         self._prefixes.setdefault(host, set()).update(_prefix(task.address) for task in tasks)
 

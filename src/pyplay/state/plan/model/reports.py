@@ -94,6 +94,14 @@ def paths_named(args: ModuleOptions) -> tuple[str, ...]:
     return tuple(dict.fromkeys(paths_in({**args, "_raw_params": PATH_IN_COMMAND.findall(line), "cmd": None})))
 
 
+def paths_used(command: Step) -> tuple[str, ...]:
+    """Like `paths_named`, for the step of a command, and with the files into which it redirects its output."""
+    args = command.arguments or command.shown.arguments or {}
+    return paths_named(
+        {name: value.replace(">", " ") if isinstance(value, str) else value for name, value in args.items()}
+    )
+
+
 def action_digest(step: Step, codec: RowCodec) -> str:
     """Return a keyed digest of the module and the arguments of `step`."""
     return codec.digest(ascii([step.action, step.arguments or step.shown.arguments or {}]), secret=True)[:20]

@@ -24,6 +24,7 @@ from pyplay.state.predict.controller.host_dependencies import Dependency, HostDe
 from pyplay.state.recording.api import runs_by_stack, sources_digest
 from pyplay.state.recording.worker.api import KnownClaims, RoundReads, SeenMachines
 lazy from pyplay.run.project import Project
+lazy from pyplay.state.removal.api import ChangedPaths
 
 
 def without_unchanged(
@@ -76,6 +77,7 @@ def _hosts_with_work(plan: Plan) -> Iterator[str]:
     yield from (action.host for action in plan.overview.dropped_actions)
     if plan.orphans.prunes:
         yield from (each.claim.host for each in plan.orphans.removals if each.stops_managing and not each.is_left_again)
+        yield from (host for host, _ in ChangedPaths(plan.orphans.removals).readers_in(plan))
 
 
 def _is_work(step: Step) -> bool:

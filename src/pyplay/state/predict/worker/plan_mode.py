@@ -13,8 +13,7 @@ from pyplay.state.predict.worker.forecast_log import ForecastLog
 from pyplay.state.predict.worker.lookups import planned_result
 from pyplay.state.predict.worker.outside_calls import OutsideCalls
 from pyplay.state.predict.worker.planned_task import PlannedTask, TaskSetup
-from pyplay.state.predict.worker.watched_task import WatchedTask
-from pyplay.state.recording.worker.api import contacts_host
+from pyplay.state.recording.worker.api import WatchedTask, contacts_host
 from pyplay.tasks.context import TaskContext
 from pyplay.tasks.contract.messages import Round
 from pyplay.tasks.contract.uncertainty import PlanRound

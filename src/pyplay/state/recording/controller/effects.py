@@ -19,7 +19,7 @@ from pyplay.ledger.model import LedgerEntry, Observation, Transaction
 from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import in_groups, with_documents
 from pyplay.state.calls.secrecy import holds_secret
-from pyplay.state.plan.model.reports import task_place
+from pyplay.state.plan.model.reports import paths_used, task_place
 from pyplay.state.recording.controller.done_commands import command_paths_of
 from pyplay.state.recording.worker.attachments import notes_of, steps_of
 lazy from pyplay.ledger.claims import Report
@@ -123,6 +123,7 @@ class NewEffects:
             item=items[step.item] if step.item < len(items) else "",
             label=(label or f"({task_place(step)})") if items else "",
             files=tuple(files),
+            named=() if step.private else paths_used(step)[:_MAX_FILES],
             notified_by=tuple(map(str, (task.name, task.label, *task.listen))) if step.keywords.handler else (),
             is_harmless=any(each.observation is Observation.PACKAGE_DATABASE for each in reports),
         )

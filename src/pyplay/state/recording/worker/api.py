@@ -50,3 +50,4 @@ lazy from pyplay.state.recording.worker.seen_machines import SeenMachines
 lazy from pyplay.state.recording.worker.task_reads import ReadLoggingMode
 lazy from pyplay.state.recording.worker.task_recorder import RecordedTask, TaskRecorder
 lazy from pyplay.state.recording.worker.trigger_history import TriggerHistory
+lazy from pyplay.state.recording.worker.watched_task import WatchedTask

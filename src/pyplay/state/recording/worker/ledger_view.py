@@ -79,7 +79,7 @@ class LedgerView:
         # Set from outside, if the run needs them.
         self.to_replace: set[Key] = set()  # in a plan, the resources that `--replace` names
         self.signs_steps = False  # in a plan, whether steps need their signatures (see `predict.worker.signatures`)
-        self.notes_variable_reads = False  # in a plan with `--skip-unchanged`
+        self.notes_variable_reads = False  # in a plan with `--skip-unchanged`, or an apply that prunes paths
         self.loads: Mapping[str, set[str]] = {}  # by host, the items with a pending load; see `has_pending_load`
         self.holding: Holding | None = None  # in a rollback
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, who answered its plan, by name

@@ -10,6 +10,7 @@
 If a host refuses new logins after the removals, its handlers run in every case, since a restart of sshd may fix that.
 """
 
+import math
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
@@ -61,6 +62,7 @@ class RemovalHandlers:
         keeps_pending: Whether the handlers that do not run stay pending. After a whole destroy, they do not.
         manually_reverted: The removals that somebody has already made by hand. The service may not have been reloaded
             since, so they notify their handlers, too.
+        rolling_plays: In a prune, the addresses of the plays whose hosts are back in service.
     """
 
     def __init__(
@@ -81,6 +83,7 @@ class RemovalHandlers:
         self.code = 0
         self.keeps_pending = True
         self.manually_reverted: Sequence[Removal] = ()
+        self.rolling_plays: Collection[str] = ()
         self._waiting: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)  # the handlers that stay pending
 
     def pending_for(self, undone: Collection[Claim]) -> dict[HostTask, dict[str, PendingWork]]:
@@ -194,7 +197,11 @@ class RemovalHandlers:
         pending = _Notifications(self.runs, self._store, self._warn)
         for host in hosts:
             pending.carry_over(host, to_run[host])
-        failed = self._flush(removals, pending, hosts, needs_all_plays=bool(earlier)) if hosts else set[str]()
+        derived = self._remover.derived
+        # Hosts with `earlier` handlers have failed in them, and so are still out of service.
+        outdated = derived.begin(removals, derived.hosts, () if earlier else self.rolling_plays) if derived else {}
+        hosts = sorted({*hosts, *outdated})
+        failed = self._flush(removals, pending, hosts, outdated, needs_all_plays=bool(earlier)) if hosts else set[str]()
         for host in hosts:
             self._waiting[host] |= pending.of(host)
         self._remover.waiting_hosts = sorted(host for host, handlers in self._waiting.items() if handlers)
@@ -245,15 +252,28 @@ class RemovalHandlers:
                 self.code = max(self.code, FAILED)
 
     def _flush(
-        self, removals: Sequence[Removal], pending: PendingTracker, hosts: Sequence[str], *, needs_all_plays: bool
+        self,
+        removals: Sequence[Removal],
+        pending: PendingTracker,
+        hosts: Sequence[str],
+        outdated: Mapping[str, int],
+        *,
+        needs_all_plays: bool,
     ) -> set[str]:
-        """Run the plays that have the handlers of `removals` on `hosts`, and return the hosts that have failed."""
-        runs = self.runs
+        """Run the plays that have the handlers of `removals` on `hosts`, and return the hosts that have failed.
+
+        `outdated` has the id of the first play in which each host repeats a task (see `derived_files`).
+        """
+        runs, derived = self.runs, self._remover.derived
         addresses = {play for removal in removals for _, play, _ in removal.notifications.handlers}
         needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
-        plays = [play for play in runs.plays if needs_all_plays or play.address in addresses]
+        first = min(outdated.values(), default=math.inf)
+        plays = [play for play in runs.plays if needs_all_plays or play.address in addresses or play.id >= first]
+        observer, selects = pending, self.variables.before_handlers(hosts)
+        if derived and outdated:
+            observer, selects = derived.observing(pending), derived.selects
         try:
-            failed = runs.run(plays, hosts, pending, self.variables.before_handlers(hosts), is_limited=True)
+            failed = runs.run(plays, hosts, observer, selects, is_limited=not outdated)
             pending.end_includes(() if failed else hosts)
         finally:
             # Store the deferred notifications again, since a handler that has just run may listen to one of them, too.

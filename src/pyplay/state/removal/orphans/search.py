@@ -44,7 +44,7 @@ def search_ledger(
 ) -> tuple[Orphans, list[Removal]]:
     """Return the orphans, and with `--prune` also the resources that are kept only because of a doubt.
 
-    The plan of `coverage` must cover the whole playbook. Unless `with_members` is true, an archive stands for its files.
+    The plan must cover the whole playbook. Unless `with_members` is true, an archive stands for its files.
     """
     project, ledger, plan = remover.project, remover.ledger, coverage.plan
     prunes = project.request.prune

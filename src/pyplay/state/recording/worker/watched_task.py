@@ -1,26 +1,26 @@
-"""For `--skip-unchanged`, attach to a planned task's result which variables it has read, also of other hosts."""
+"""For `--skip-unchanged` and prunes, attach to a task's result which variables it has read, also of other hosts."""
 
 from collections.abc import Callable
 
 from pyplay.base.dataclass import replace
 from pyplay.language.templating.scope import Scope
 from pyplay.language.variables.read_watch import host_of, watched
-from pyplay.state.recording.worker.api import Attachments, VariableReads
+from pyplay.state.recording.worker.attachments import Attachments, VariableReads
 lazy from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.tasks.run_mode import RunnableTask
 lazy from pyplay.tasks.task_run import TaskRun
 
 
 class WatchedTask:
-    """Wraps the task that `planned` creates for `run`, and notes each variable that its templates read."""
+    """Wraps the task that `create` returns for `run`, and notes each variable that its templates read."""
 
-    def __init__(self, run: TaskRun, planned: Callable[[TaskRun], RunnableTask]) -> None:
+    def __init__(self, run: TaskRun, create: Callable[[TaskRun], RunnableTask]) -> None:
         self._host = run.host
         self._own_names: set[str] = set()
         self._other_hosts: set[str] = set()
         self._other_names: set[str] = set()
         run.base = watched(run.base, self._note_read)
-        self._task = planned(run)
+        self._task = create(run)
 
     def _note_read(self, scope: Scope, name: str, _raw: object) -> None:
         if (owner := host_of(scope)) in ("", self._host):
@@ -35,7 +35,7 @@ class WatchedTask:
         return result and self._with_reads(result)
 
     async def run(self) -> TaskResult:
-        """Plan the task."""
+        """Run the task."""
         return self._with_reads(await self._task.run())
 
     def _with_reads(self, result: TaskResult) -> TaskResult:
