@@ -1,4 +1,4 @@
-"""A prune that leaves an account, a key, a sudo rule, a login or an open port exits with 2, and says what to do."""
+"""A prune that leaves an orphan which is not known to be harmless exits with 2, and says what to do."""
 
 import json
 import shlex
@@ -8,7 +8,8 @@ import pytest
 from prunes import apply, copy, write
 
 from pyplay.ledger.model import Claim, Key, LedgerEntry
-from pyplay.state.removal.common.access import grants_access
+from pyplay.ledger.resources.undo import UndoRule
+from pyplay.state.removal.common.harmless import is_harmless
 
 long = pytest.mark.long
 PORT = """#!/usr/bin/python3
@@ -32,27 +33,35 @@ FILE = {"type": "file"}
         ("path", "/etc/sudoers.d/ann", FILE, ("content",), {}, True),
         ("path", "/etc/sudoers", FILE, ("mode",), {}, False),
         ("path", "/etc/nginx/.htpasswd", FILE, ("content",), {}, True),
-        ("path", "/etc/cron.d/ann", FILE, ("content",), {}, False),
+        ("path", "/etc/wireguard/wg0.conf", FILE, ("content",), {}, True),
+        ("path", "/srv/shop", {"type": "directory"}, ("mode",), {}, False),
+        ("package", "nginx", {}, (), {}, False),
+        ("group", "shop", {"gid": 1001}, (), {}, False),
+        ("postgresql_database", "shop", {}, (), {}, False),
+        ("timezone", "timezone", {}, (), {}, False),
+        ("service", "ssh", {"state": "started"}, ("state",), {}, False),
+        ("service", "telnet", {"state": "started"}, ("state",), {}, True),
+        ("service", "telnet", {"state": "stopped"}, ("state",), {}, False),
+        ("queue", "orders", {}, (), {}, True),
         ("part", "/etc/sudoers#regexp:^ann", {}, (), {"line": "ann ALL=(ALL) ALL"}, True),
-        ("part", "/etc/sudoers#line:1a", {}, (), {"line": "Defaults use_pty"}, False),
-        ("part", "/etc/sudoers#line:1a", {}, (), {"line": "#includedir /etc/sudoers.d"}, False),
+        ("part", "/etc/postgresql/pg_hba.conf#line:1a", {}, (), {}, True),
+        ("part", "/etc/sudoers#edit:1a", {}, (), {}, False),
         ("sudoers_rule", "/etc/sudoers.d:ann", {}, (), {}, True),
         ("htpasswd_user", "/srv/logins#ann", {}, (), {}, True),
         ("mysql_user", "ann:localhost", {}, (), {}, True),
         ("postgresql_role", "ann", {}, (), {}, True),
         ("postgresql_role", "staff", {}, (), {"role_attr_flags": "NOLOGIN"}, False),
         ("ufw_rule", "allow:80", {}, (), {"rule": "allow"}, True),
-        ("ufw_rule", "deny:80", {}, (), {"rule": "deny"}, False),
         ("iptables", "ipv4 filter INPUT x", {}, (), {"chain": "INPUT", "jump": "ACCEPT"}, True),
-        ("iptables", "ipv4 filter INPUT x", {}, (), {"chain": "INPUT", "jump": "DROP"}, False),
         ("firewalld_rule", "default:80/tcp", {}, (), {"port": "80/tcp"}, True),
-        ("firewalld_rule", "default:echo-request", {}, (), {"icmp_block": "echo-request"}, False),
     ],
 )
-def test_what_grants_access(kind, identity, attributes, watched, arguments, expected):
+def test_what_fails_a_prune(kind, identity, attributes, watched, arguments, expected):
     claim = Claim(stack="s", host="web1", address="s > Web > Task", watched=watched)
     entry = LedgerEntry(key=Key("web1", kind, identity), attributes=attributes, claims=(claim,))
-    assert grants_access(SimpleNamespace(arguments=lambda _: arguments), entry) == expected
+    rules = SimpleNamespace(rule=lambda *_: UndoRule(data=kind.endswith("database")))
+    remover = SimpleNamespace(ledger=SimpleNamespace(arguments=lambda _: arguments), rules=rules)
+    assert is_harmless(remover, entry) != expected
 
 
 def rule(name="ann", **keywords):
@@ -91,7 +100,7 @@ def leave_rule(pyplay, cause):
     return pyplay.root / file
 
 
-CAUSES = ["existed", "overwritten", "edited", "doubt", "existed and doubt"]
+CAUSES = ["existed", "overwritten", "edited"]
 
 
 @pytest.mark.full
@@ -110,9 +119,16 @@ def test_every_prune_fails_until_the_suggested_command_has_removed_the_access(py
 
 @pytest.mark.full
 @long
-@pytest.mark.parametrize("cause", ["overwritten", "doubt"])
-def test_forgetting_the_access_ends_the_failure(pyplay, cause):
+@pytest.mark.parametrize("cause", ["doubt", "existed and doubt"])
+def test_a_rule_that_its_task_may_still_declare_fails_no_prune(pyplay, cause):
     file = leave_rule(pyplay, cause)
+    assert (prune(pyplay).code, file.exists()) == (0, True)
+
+
+@pytest.mark.full
+@long
+def test_forgetting_the_access_ends_the_failure(pyplay):
+    file = leave_rule(pyplay, "overwritten")
     run_advice(pyplay, prune(pyplay), "To stop tracking")
     assert (prune(pyplay).code, file.exists()) == (0, True)
 
@@ -165,7 +181,7 @@ def test_a_task_that_is_not_selected_or_has_destroy_false_leaves_no_orphan(pypla
     [
         ({"stat": {"path": "{{ playbook_dir }}/t/sudoers.d/ann"}}, "not found.stat.exists", 0),
         ({"getent": {"database": "passwd"}}, "'root' not in ansible_facts.getent_passwd", 0),
-        ({"stat": {"path": "{{ playbook_dir }}/t/sudoers.d/ann"}}, "found.stat.exists and wanted", 2),
+        ({"stat": {"path": "{{ playbook_dir }}/t/sudoers.d/ann"}}, "found.stat.exists and wanted", 0),
     ],
 )
 def test_a_task_that_only_the_host_keeps_from_running_leaves_no_orphan(pyplay, look, condition, code):

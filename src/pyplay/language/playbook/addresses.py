@@ -97,6 +97,11 @@ class Address(NamedTuple):
         return _ROLE.findall(self.text)
 
     @property
+    def include_key(self) -> str:
+        """The `[key]` of the innermost looped include around it that shows one, or ""."""
+        return next(reversed(_VISIBLE_KEY.findall(self.parent.prefix)), "")
+
+    @property
     def within_roles(self) -> str:
         """The stable text from its outermost role on, without the digests of arguments. Outside roles, it is ""."""
         _, mark, rest = stable_address(self.text).partition(f"{_SEPARATOR}role:")

@@ -94,9 +94,9 @@ def paths_named(args: ModuleOptions) -> tuple[str, ...]:
     return tuple(dict.fromkeys(paths_in({**args, "_raw_params": PATH_IN_COMMAND.findall(line), "cmd": None})))
 
 
-def paths_used(command: Step) -> tuple[str, ...]:
-    """Like `paths_named`, for the step of a command, and with the files into which it redirects its output."""
-    args = command.arguments or command.shown.arguments or {}
+def paths_used(step: Step) -> tuple[str, ...]:
+    """Like `paths_named`, for `step`, and with the files into which a command redirects its output."""
+    args = step.arguments or step.shown.arguments or {}
     return paths_named(
         {name: value.replace(">", " ") if isinstance(value, str) else value for name, value in args.items()}
     )

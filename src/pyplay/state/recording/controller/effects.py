@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
 
 from pyplay.language.playbook.action_table import traits_of
-from pyplay.language.playbook.addresses import stable_address, value_digest
+from pyplay.language.playbook.addresses import Address, stable_address, value_digest
 from pyplay.language.playbook.model import Task
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import update
@@ -110,8 +110,9 @@ class NewEffects:
             return
         machine = step.scope or result.host
         items = result.attachments.loop_items
-        is_secret = step.secret or any(each.claim.secret for each in reports) or holds_secret([step.key], secrets)
-        label = step.key[1:-1] if not is_secret else ""
+        key = step.key if items else Address(step.address).include_key
+        is_secret = step.secret or any(each.claim.secret for each in reports) or holds_secret([key], secrets)
+        place = f"({task_place(step)})" if items else ""
         effect = Effect(
             stack=self._view.stack,
             host=result.host,
@@ -121,7 +122,7 @@ class NewEffects:
             task=secrets.mask(step.name),
             text=_text_of(task),
             item=items[step.item] if step.item < len(items) else "",
-            label=(label or f"({task_place(step)})") if items else "",
+            label=place if is_secret or step.private else key[1:-1] or place,
             files=tuple(files),
             named=() if step.private else paths_used(step)[:_MAX_FILES],
             notified_by=tuple(map(str, (task.name, task.label, *task.listen))) if step.keywords.handler else (),

@@ -6,7 +6,6 @@ from fnmatch import fnmatchcase
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
-from pyplay.ledger.resources.model import Change
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.basis import planned_hosts
 from pyplay.state.plan.model.removals import Removal
@@ -40,15 +39,20 @@ class ChangedPaths:
     def are_read_by(self, host: str, step: Step) -> bool:
         """Whether the outcome of `step` may depend on one of the paths, other than those that it manages itself."""
         machine = step.scope or host
-        if traits_of(step.action).runs_command:
-            has_run = step.harmless or step.verdict is not Verdict.NONE
-            return has_run and self.are_among(machine, paths_used(step), only_reads=step.harmless)
+        traits = traits_of(step.action)
+        if traits.name == "find" or (traits.runs_command and step.verdict is Verdict.READ):  # these may be recursive
+            trees = ((machine, posixpath.join(path, "")) for path in paths_used(step))
+            return not self._trees.isdisjoint(trees) or self.are_among(machine, paths_used(step))
+        if traits.runs_command or traits.reads:
+            has_run = step.verdict is not Verdict.NONE or not step.resources  # `creates` may have kept it from that
+            return has_run and self.are_among(
+                machine, paths_used(step), only_reads=step.harmless and traits.runs_command
+            )
         for resource in (*step.resources, *step.outlook.preview):
-            if resource.id.kind == "path" or resource.change is Change.READ:
-                is_own = () if resource.change is Change.READ else (resource.id.identity, f"{resource.id.identity}/")
-                reads = ((machine, path) for path in resource.reads if path not in is_own)
-                if any(read in self._paths or read in self._trees for read in reads):
-                    return True
+            others = (path for path in resource.reads if path.rstrip("/") != resource.id.identity)
+            reads = [(machine, path) for path in others] if resource.id.kind == "path" else []
+            if not (self._paths.isdisjoint(reads) and self._trees.isdisjoint(reads)):
+                return True
         return False
 
     def are_among(self, machine: str, named: Collection[str], *, only_reads: bool = False) -> bool:
@@ -77,9 +81,9 @@ def repetition_note(plan: Plan, removals: Iterable[Removal]) -> Iterator[str]:
     """Yield the line with which a plan announces the tasks that its prune repeats, if there are any."""
     readers = ChangedPaths(removals).readers_in(plan)
     if names := list(dict.fromkeys(f"'{step.name}'" for _, step in readers)):
-        yield f"These tasks read a path that is pruned, so they run again, with what depends on them: {join_names(names)}."
+        yield f"These tasks read a path that is pruned, and run again with those that need them: {join_names(names)}."
 
 
 def only_looks(step: Step) -> bool:
-    """Whether `step` changes nothing, as `stat` and `find` do."""
-    return step.harmless or not (step.managed or step.outlook.preview or traits_of(step.action).runs_command)
+    """Whether `step` changes nothing, as `stat` and `find` do. `changed_when: false` is no proof of that."""
+    return step.verdict is Verdict.READ or traits_of(step.action).reads

@@ -117,7 +117,7 @@ class DerivedFiles:
         self._effects: defaultdict[tuple[str, str], list[tuple[str, Effect]]] = defaultdict(list)
 
     def observing(self, observer: Observer, allow: Allow | None = None) -> Observer:
-        """Return `observer`, wrapped so that its run repeats the tasks. Only the apply passes `allow`, and logs them."""
+        """Return `observer`, wrapped so that its run repeats the tasks. The apply passes `allow`, and logs them."""
         return _Observer(observer, self, allow) if self.hosts else observer
 
     def log(self, task: Task, result: TaskResult) -> None:
