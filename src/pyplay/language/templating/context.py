@@ -126,6 +126,10 @@ class ScopeContext(Context):
         self.templar = templar
         self.rendered: dict[str, Any] = {}
 
+    def __deepcopy__(self, _memo: Any) -> ScopeContext:
+        """Return this context. A plugin may copy data that refers to it, such as a template's `self`."""
+        return self
+
     @cached_property
     def eval_ctx(self) -> EvalContext:
         """The evaluation context, which says whether output is escaped."""

@@ -118,6 +118,10 @@ class JinjaEnvironment(SandboxedEnvironment):
         names.update(functions.GLOBALS, omit=OMIT)
         names[EMBEDDED] = functions.render_constant
 
+    def __deepcopy__(self, _memo: Any) -> JinjaEnvironment:
+        """Return this environment. Each macro refers to it, and a plugin may copy data that holds macros."""
+        return self
+
     def for_files(self, options: Mapping[str, Any]) -> JinjaEnvironment:
         """Return a copy for template files with Jinja's `options`."""
         copy = self.overlay(**options)
