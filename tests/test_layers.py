@@ -40,6 +40,7 @@ FROM_REMOTE = {
     "remote.module_utils.fragments",
     "remote.module_utils.modes",
     "remote.module_utils.no_log",
+    "remote.module_utils.older_python",
     "remote.module_utils.undo.edits",
     "remote.module_utils.undo.packing",
     "remote.module_utils.readability",

@@ -29,6 +29,7 @@ CHANNEL = "pyplay.remote.module_utils.channel"
 API = "pyplay.remote.module_utils.module"
 MODULE_GLOBALS = []  # those of the module that this child has run
 WRAPPER = "pyplay.remote.module_utils.examining.wrapper"
+OLDER_PYTHON = "pyplay.remote.module_utils.older_python"
 
 
 def become_module(runner, call, module, pipes):
@@ -193,6 +194,9 @@ def run_python(runner, call, module, pipes):
         main = sys.modules["__main__"] = module.prepared
         main.__name__ = "__main__"
         sys.modules[API].main(main.run, main.OPTIONS, call.parsed_args)
+    older_python = older_python_for(module)
+    if older_python:
+        older_python.restore(older_python.needed_by(call.header))
     arguments = call.body[: call.header["args"]]
     if module.style == "python":
         os.dup2(readable_descriptor(arguments), 0)
@@ -206,6 +210,11 @@ def run_python(runner, call, module, pipes):
         main.__package__ = module.package
     exec(sources.code(module.main, module.path), main.__dict__)  # runs the module
     return 0
+
+
+def older_python_for(module):
+    """Return the part `older_python` if `module` has it and this Python needs it. Only third-party modules have it."""
+    return sys.version_info >= (3, 14) and OLDER_PYTHON in module.table and __import__(OLDER_PYTHON, None, None, ["_"])
 
 
 def new_main(name, module):
@@ -286,7 +295,9 @@ def run_program(call, module, sources, pipes):
     if module.style in ("pyplay", "python"):
         path = os.path.join(call.folder, "module.pyz")
         module.write_zip(path)
-        command = [sys.executable, "-Xutf8", path]
+        sources.table = module.table
+        older_python = older_python_for(module)
+        command = [sys.executable, "-Xutf8", *(older_python.arguments(path, call.header) if older_python else [path])]
         if 3 in pipes:
             os.environ["PYPLAY_CHANNEL"] = "%d,%d" % (pipes[4][0], pipes[3][1])
             os.set_inheritable(pipes[4][0], True)  # noqa: FBT003  # the library's signature

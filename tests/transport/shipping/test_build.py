@@ -275,6 +275,7 @@ def test_parts_are_found_through_each_other(tmp_path: Path) -> None:
     assert sorted(names) == [
         "ansible", "ansible.module_utils", "ansible.module_utils.one", "ansible.module_utils.pack",
         "ansible.module_utils.pack.three", "ansible.module_utils.pack.two",
+        "pyplay", "pyplay.remote", "pyplay.remote.module_utils", "pyplay.remote.module_utils.older_python",
     ]  # fmt: skip
     assert module.imports == ("json", "ansible.module_utils", "socket")
 

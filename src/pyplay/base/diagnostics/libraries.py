@@ -16,6 +16,9 @@ PACKAGES = {
     "ldap": "python-ldap", "consul": "py-consul", "memcache": "python-memcached", "OpenSSL": "pyOpenSSL",
     "openstack": "openstacksdk", "psycopg2": "psycopg2-binary", "pyVim": "pyvmomi", "pyVmomi": "pyvmomi",
     "ruamel": "ruamel.yaml",
+    # removed from the standard library
+    "cgi": "legacy-cgi", "crypt": "crypt-r", "distutils": "setuptools",
+    **{name: f"standard-{name}" for name in ("imghdr", "nntplib", "telnetlib", "uu", "xdrlib")},
 }  # fmt: skip
 """The packages whose name differs from the one that is imported."""
 _REQUIREMENT = re.compile(r"[\w.-]+(\[[\w,]+\])?([<>=!~]=?[\w.*]+)?")

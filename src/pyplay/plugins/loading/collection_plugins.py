@@ -16,6 +16,7 @@ from pyplay.base.source import inputs
 from pyplay.base.source.prefixes import CORE_PREFIXES, short_name
 from pyplay.language.collections.finder import COLLECTIONS_PACKAGE, Collections, split_name
 from pyplay.language.collections.homes import full_name
+lazy from pyplay.plugins.loading.type_names import with_core_names
 
 type Function = Callable[..., Any]
 type LoadFile = Callable[[str, str], Mapping[str, Function]]
@@ -58,7 +59,8 @@ class CollectionPlugins:
             if resolved.name.startswith(CORE_PREFIXES):
                 return self._find_core(resolved.name)
             parts = split_name(resolved.name) or parts
-        return self._search(*parts)
+        function = self._search(*parts)
+        return with_core_names(function) if function and parts == ("community.general", "ansible_type") else function
 
     def find_short(self, name: str) -> Function | None:
         """Return the plugin with the short `name`, or None.
@@ -87,8 +89,9 @@ class CollectionPlugins:
         if name in files:
             functions = self._functions_in(collection_name, name, files[name])
             if not functions:
+                plugin = f"{collection_name}.{name}"
                 raise TemplateError.of(
-                    "broken-plugin", f"the {self._kind} '{name}' cannot be loaded from {files[name]}"
+                    "broken-plugin", f"the {self._kind} '{plugin}' cannot be loaded from {files[name]}"
                 )
             if (function := functions.get(name.rpartition(".")[2])) is not None:
                 return function

@@ -32,10 +32,10 @@ class PluginDocumentation:
 
     def _definitions(self, documentation: Mapping[str, Any]) -> dict[str, Any]:
         options: dict[str, Any] = {}
-        extended: Any = documentation.get("extends_documentation_fragment") or ()
-        for fragment in reversed(extended if is_list(extended) else str(extended).split(",")):  # the first one wins
-            _merge_options(options, self._fragment(str(fragment).strip()))
         _merge_options(options, documentation.get("options"))
+        extended: Any = documentation.get("extends_documentation_fragment") or ()
+        for fragment in extended if is_list(extended) else str(extended).split(","):
+            _merge_options(options, self._fragment(str(fragment).strip()))
         return options
 
     def _fragment(self, name: str) -> Mapping[str, Any]:
@@ -61,9 +61,9 @@ class PluginDocumentation:
 
 
 def _merge_options(options: dict[str, Any], new_options: Any) -> None:
-    """Merge `new_options` into `options`, overriding each option's earlier attributes."""
+    """Merge `new_options` into `options`. An option keeps its earlier attributes."""
     for name, option in new_options.items() if is_map(new_options) else ():
-        options[str(name)] = {**options.get(str(name), {}), **(option if is_map(option) else {})}
+        options[str(name)] = {**(option if is_map(option) else {}), **options.get(str(name), {})}
 
 
 def _documentation(module: Any, path: str) -> Mapping[str, Any]:

@@ -55,9 +55,13 @@ class Instance:
 
     def call(self, name: str, /, *args: Any, **kwargs: Any) -> Any:
         """Call the function `name`."""
-        if self._name in sys.modules:  # pickle looks there for the file's classes, and would find another instance's
-            sys.modules[self._name] = self._module
+        self.publish()
         return self.functions[name](*args, **kwargs)
+
+    def publish(self) -> None:
+        """Replace any other instance in `sys.modules`, where pickle looks for the file's functions and classes."""
+        if self._name in sys.modules:
+            sys.modules[self._name] = self._module
 
     def is_unchanged(self) -> bool:
         """Whether all that the file has created is as it was. That is unknown for a cache or a connection."""

@@ -42,6 +42,7 @@ PROCESS = PYPLAY_UTILS + ".process"
 
 Modules import it lazily, inside functions, so the builder has to add it to the preloaded imports explicitly.
 """
+_OLDER_PYTHON = Import(PYPLAY_UTILS + ".older_python", "", eager=False)  # for third-party modules
 KEPT_LIBRARIES = ("cryptography", "idna", "yaml")
 """The libraries that `remote.libraries` can keep."""
 _MAIN = "__main__.py"
@@ -276,8 +277,8 @@ class ModuleBuilder:
             return BuiltModule(file.name, "python", main, (), (), needs_site=True, finish=False, digest="")
         library = self._library_for(file.utils)
         closure = _ImportClosure(library)
-        closure.add(imports)
-        package = file.package if b"from ." in source else ""
+        closure.add(imports if file.builtin else [*imports, _OLDER_PYTHON])
+        package = file.package if b"from ." in source or b".embed(" in source else ""
         if package:
             closure.add_part(package)
         options = options if style == "pyplay" else None

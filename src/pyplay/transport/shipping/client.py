@@ -11,6 +11,7 @@ from __future__ import annotations
 import asyncio
 import json
 import shlex
+import sys
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
@@ -221,6 +222,8 @@ class RunnerClient:
             and any(n.startswith(STARTUP_VARIABLES) for n in environment)
         ):
             options["fresh"] = True
+        if not module.builtin and self._requested_interpreter == sys.executable:
+            options["own_python"] = True
         if self._share and not (environment or watch) and job is None and _may_share(module, args, len(encoded)):
             options["shared"] = True
             if is_blind_to_shell(module.name, args):

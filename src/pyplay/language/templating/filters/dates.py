@@ -9,6 +9,7 @@ from pyplay.base.source import inputs
 from pyplay.language.templating.effects import Reads, effects, pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import short_repr, type_name
+lazy from pyplay.remote.module_utils.older_python import restore
 
 
 @effects(Reads.CLOCK)
@@ -43,6 +44,7 @@ def to_datetime(value: Any, format: str = "%Y-%m-%d %H:%M:%S") -> datetime:  # n
     """Parse a string with `format` into a datetime, whose parts can be read and which can be subtracted."""
     if not isinstance(value, str):
         raise FilterError(f"needs a string, not {type_name(value)}")
+    restore(["_strptime"])  # for formats without a year
     try:
         return datetime.strptime(value, format)  # noqa: DTZ007  # as documented: no zone unless the format has one
     except ValueError as error:

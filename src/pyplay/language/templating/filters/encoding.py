@@ -11,6 +11,7 @@ from urllib.parse import SplitResult, unquote_plus, urlsplit
 from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import short_repr
+lazy from pyplay.remote.module_utils.older_python import until_padding
 
 # The default namespace that Ansible documents, so that a text gets the same UUID as in Ansible.
 UUID_NAMESPACE = "361E6D51-FAEC-444A-9079-341386DA8E2E"
@@ -27,11 +28,15 @@ def b64encode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str
 
 @pure
 def b64decode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str:  # noqa: FBT001, FBT002
-    """Decode the Base64 in `value`; undecodable bytes are preserved as surrogates."""
+    """Decode the Base64 in `value`, up to its first padding; undecodable bytes are preserved as surrogates."""
     try:
-        text = str(value)
-        data = base64.urlsafe_b64decode(text) if urlsafe else base64.b64decode(text)
-    except (binascii.Error, ValueError) as error:
+        encoded = str(value).encode("ascii")
+        if urlsafe:
+            encoded = encoded.replace(b"-", b"+").replace(b"_", b"/")
+        data = base64.b64decode(until_padding(encoded), padded=not urlsafe)
+    except UnicodeEncodeError as error:
+        raise FilterError("not Base64: it has characters that are not ASCII") from error
+    except binascii.Error as error:
         raise FilterError(f"not Base64: {str(error).lower()}") from error
     try:
         return data.decode(_check_encoding(encoding), "surrogateescape")

@@ -12,10 +12,15 @@ def random_salt(length: int = 8) -> str:
 
 
 def do_encrypt(
-    result: str, encrypt: str, salt_size: int | None = None, salt: str | None = None, ident: str | None = None
+    result: str,
+    encrypt: str,
+    salt_size: int | None = None,
+    salt: str | None = None,
+    ident: str | None = None,
+    rounds: int | None = None,
 ) -> str:
     """Return the hash of the password `result`, by the scheme `encrypt`."""
-    return passwords.password_hash(result, encrypt, salt, salt_size, ident=ident)
+    return passwords.password_hash(result, encrypt, salt, salt_size, rounds, ident=ident)
 
 
 def random_password(length: int = 20, chars: str | None = None, seed: Any = None) -> str:
