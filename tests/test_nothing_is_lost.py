@@ -150,6 +150,7 @@ PLACES = [
     Place("a call's programs, downloads, probes and locks", SCRATCH,
           "remote/watchdog.py remote/module_utils/scratch.py remote/async_job.py remote/child.py remote/module_utils/directories.py "
           "remote/module_utils/urls.py remote/module_utils/edit_lock.py remote/keep_files.py remote/module_utils/module.py "
+          "remote/ansible/module_utils/embed.py "
           "remote/ansible/module_utils/common/respawn.py remote/module_utils/validation.py modules/git.py modules/user.py"),
     Place("the checkout of a pull, under --purge", NAMED, "commands/pull/flow.py", "test_purge_removes_only_a_checkout"),
     Place("the note that a pull could not update", OURS, "commands/pull/flow.py",

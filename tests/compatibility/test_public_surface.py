@@ -17,6 +17,9 @@ RELEASED = public_surface.parse("".join(map(Path.read_text, Path(__file__).with_
 REMOVED_SUBJECTS = re.compile(r"command workspace( new| select)?")
 REMOVED_NAMES = {
     "command apply": {"--in-playset"},  # it is hidden, only playsets pass it, and it now takes a value
+    "modules ansible.module_utils.facts.ansible_collector": {"AllFactsCollector"},
+    "modules ansible.module_utils.facts.default_collectors": {"AllFactsCollector", "ansible_facts"},
+    "modules ansible.module_utils.facts.system.service_mgr": {"Root"},
     "plugins ansible.inventory.data": {"EarlierVars", "PluginHost", "PluginHosts", "short_hostname"},
     "plugins ansible.inventory.group": {"safe_group_name"},
     "plugins ansible.playbook.play": {"DEFAULTS"},

@@ -15,15 +15,25 @@ def multipart(fields: dict) -> tuple:
     """
     if not isinstance(fields, dict):
         raise ValueError("it must be a mapping of fields")
-    boundary = "pyplay-%s" % os.urandom(16).hex()
-    parts = []
-    for name, field in sorted(fields.items()):
-        parts.append(b"--" + boundary.encode() + b"\r\n" + _part(name, field) + b"\r\n")
-    parts.append(b"--" + boundary.encode() + b"--\r\n")
-    return "multipart/form-data; boundary=" + boundary, b"".join(parts)
+    boundary = new_boundary()
+    parts = [part(name, field) for name, field in sorted(fields.items())]
+    return "multipart/form-data; boundary=" + boundary, b"".join(pieces(boundary, parts))
 
 
-def _part(name: str, field: object) -> bytes:
+def new_boundary() -> str:
+    """Return a text that no field contains."""
+    return "pyplay-%s" % os.urandom(16).hex()
+
+
+def pieces(boundary: str, parts: list) -> object:
+    """Yield the body of a form whose fields are encoded as `parts`."""
+    for encoded in parts:
+        yield b"--" + boundary.encode() + b"\r\n" + encoded + b"\r\n"
+    yield b"--" + boundary.encode() + b"--\r\n"
+
+
+def part(name: str, field: object) -> bytes:
+    """Return one field with its headers."""
     if not isinstance(field, dict):
         field = {"content": field if isinstance(field, str) else str(field)}
     filename, content = field.get("filename"), field.get("content")
@@ -35,7 +45,7 @@ def _part(name: str, field: object) -> bytes:
         with open(filename, "rb") as stream:
             data = stream.read()
     else:
-        data = content.encode("utf-8") if isinstance(content, str) else str(content).encode("utf-8")
+        data = content if isinstance(content, bytes) else str(content).encode("utf-8")
     disposition = 'form-data; name="%s"' % _escape(name)
     kind = field.get("mime_type")
     if filename is not None:

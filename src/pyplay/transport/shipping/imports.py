@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator
 
 from pyplay.base.dataclass import dataclass
+lazy from pyplay.remote.ansible.module_utils.embed import EmbeddedResource, carrier_name
 
 STATEMENT = re.compile(
     r"^(?P<indent>[ \t]*)(?:from[ ]+(?P<base>[.\w]+)[ ]+import[ ]+(?P<members>\([^)]*\)|[^\n]*)"
@@ -16,6 +17,7 @@ STATEMENT = re.compile(
 TRIPLE_QUOTED = re.compile(r'"""[^"]*(?:"{1,2}[^"]+)*"""')
 TOP_LEVEL_STATEMENT = re.compile(r"^(?:async[ ]+def|[\w@]+)", re.MULTILINE)
 DEFINITIONS = frozenset({"def", "async def", "class", "@"})
+_EMBED = "ansible.module_utils.embed"
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +35,24 @@ class Import:
 
 def find_imports(tree: ast.Module, package: str = "") -> list[Import]:
     """Return the imports of a parsed file, in source order. Relative imports are resolved against `package`."""
-    return list(_walk(tree, package, eager=True))
+    imports = list(_walk(tree, package, eager=True))
+    if any(_EMBED in (entry.name, f"{entry.name}.{entry.member}") for entry in imports):
+        imports += _embedded_files(tree, package or "ansible.modules")
+    return imports
+
+
+def _embedded_files(tree: ast.Module, package: str) -> Iterator[Import]:
+    """Yield the parts for the files that calls of `EmbedManager.embed` request. A Python file can also be imported."""
+    for node in ast.walk(tree):
+        match node:
+            case ast.Call(ast.Attribute(attr="embed"), [ast.Constant(str(dotted)), ast.Constant(str(resource))]):
+                name = dotted.lstrip(".")
+                home = _resolve_relative(package, len(dotted) - len(name), name)
+                yield Import(carrier_name(home, resource), "", eager=False)
+                if resource.endswith(".py"):
+                    yield Import(EmbeddedResource(home, resource).python_module_ref, "", eager=False)
+            case _:
+                pass
 
 
 def scan_imports(source: str, package: str = "") -> list[Import]:

@@ -1,12 +1,20 @@
 """`AnsibleModule`, the class through which modules written for Ansible get their arguments and return a result."""
 
 import atexit
+import copy
 import datetime
+import errno
+import fcntl
+import grp
+import hashlib
 import json
 import locale
 import os
 import platform
+import pwd
 import re
+import select
+import selectors
 import shlex
 import shutil
 import signal
@@ -18,6 +26,7 @@ import tempfile
 import time
 import traceback
 import types
+from functools import reduce
 from itertools import chain, repeat
 from shlex import quote as shlex_quote
 
@@ -31,13 +40,26 @@ from .ansible_release import __version__ as _VERSION  # noqa: N812
 from .common._utils import get_all_subclasses
 from .common.arg_spec import ModuleArgumentSpecValidator
 from .common.collections import (
+    KeysView,
     Mapping,
     MutableMapping,
+    MutableSequence,
+    MutableSet,
     Sequence,
     Set,
     is_iterable,
 )
-from .common.file import FILE_ATTRIBUTES, is_executable
+from .common.file import _DEFAULT_PERM as DEFAULT_PERM
+from .common.file import _PERM_BITS as PERM_BITS
+from .common.file import (
+    FILE_ATTRIBUTES,
+    MODE_OPERATOR_RE,
+    S_IRWU_RWG_RWO,
+    S_IXANY,
+    format_attributes,
+    get_flags_from_attributes,
+    is_executable,
+)
 from .common.locale import get_best_parsable_locale
 from .common.parameters import (
     DEFAULT_TYPE_VALIDATORS,
@@ -63,7 +85,16 @@ from .common.text.converters import (
 )
 from .common.text.formatters import SIZE_RANGES, bytes_to_human, human_to_bytes, lenient_lowercase
 from .common.validation import check_missing_parameters, safe_eval
-from .common.warnings import deprecate, get_deprecation_messages, get_warning_messages, warn
+from .common.warnings import (
+    deprecate,
+    error_as_warning,
+    get_deprecation_messages,
+    get_deprecations,
+    get_warning_messages,
+    get_warnings,
+    warn,
+)
+from .compat import selinux
 from .errors import AnsibleFallbackNotFound, AnsibleValidationErrorMultiple, UnsupportedError
 from .parsing.convert_bool import BOOLEANS, BOOLEANS_FALSE, BOOLEANS_TRUE, boolean
 from .secrets import registered_secrets
@@ -76,24 +107,41 @@ _REEXPORTED = (
     BOOLEANS,
     BOOLEANS_FALSE,
     BOOLEANS_TRUE,
+    DEFAULT_PERM,
     FILE_ATTRIBUTES,
+    KeysView,
+    MODE_OPERATOR_RE,
     Mapping,
     MutableMapping,
+    MutableSequence,
+    MutableSet,
+    PERM_BITS,
     PY2,
     PY3,
     SIZE_RANGES,
+    S_IRWU_RWG_RWO,
+    S_IXANY,
     Sequence,
     Set,
     UnsupportedError,
     b,
     binary_type,
     chain,
+    copy,
     datetime,
     env_fallback,
+    errno,
+    error_as_warning,
+    fcntl,
+    format_attributes,
     get_all_subclasses,
     get_best_parsable_locale,
+    get_deprecations,
     get_distribution,
     get_distribution_version,
+    get_flags_from_attributes,
+    get_warnings,
+    grp,
     integer_types,
     is_executable,
     is_iterable,
@@ -104,8 +152,13 @@ _REEXPORTED = (
     lenient_lowercase,
     locale,
     platform,
+    pwd,
+    reduce,
     repeat,
     sanitize_keys,
+    select,
+    selectors,
+    selinux,
     shlex_quote,
     shutil,
     signal,
@@ -131,14 +184,15 @@ PASSWORD_MATCH = re.compile(
     r"^(?!.*?(?:disable|enable|require|force|use|generate)).*(?:pass|token|secret)", re.IGNORECASE
 )
 NO_SECRETS = re.compile(r"^(?:.*_)?(?:file|path|url|id|type|expir\w*|length|policy|method|ttl)$", re.IGNORECASE)
+PASSWD_ARG_RE = re.compile(r"^-{0,2}pass-?(word|wd)?")
+USERS_RE = re.compile(r"^[ugo]+$")
+PERMS_RE = re.compile(r"^[rwxXstugo]*$")
 AVAILABLE_HASH_ALGORITHMS = {}
 imap = map
 
 
 def _find_hash_algorithms():
     """Fill AVAILABLE_HASH_ALGORITHMS with hashlib's algorithms: name → function."""
-    import hashlib  # noqa: PLC0415  # imported on demand
-
     for name in ("md5", "sha1", "sha224", "sha256", "sha384", "sha512"):
         try:
             getattr(hashlib, name)()
@@ -189,6 +243,11 @@ def missing_required_lib(library, reason=None, url=None):
     sentences.append(" It is needed %s." % reason if reason else "")
     sentences.append(" See %s." % url if url else "")
     return "".join(sentences) + " Install it, or set ansible_python_interpreter to a Python that has it"
+
+
+def get_module_path():
+    """Return the directory of this file. On a host, it usually exists only in memory."""
+    return os.path.dirname(os.path.realpath(__file__))
 
 
 def get_exception():

@@ -5,6 +5,7 @@ import email.message
 import email.utils
 import http.client
 import http.cookiejar as cookiejar
+import io
 import os
 import re
 import socket
@@ -14,20 +15,37 @@ import tempfile
 import traceback
 import urllib.error as urllib_error
 import urllib.request as urllib_request
+from gzip import GzipFile  # noqa: F401
 from urllib.parse import unquote, urljoin, urlparse, urlunparse
 
 from pyplay.remote.module_utils import forms
 from pyplay.remote.module_utils import urls as pyplay_urls
 
+from ._url_handlers import (  # noqa: F401
+    PEM_CERT_RE,
+    GzipDecodedReader,
+    HTTPRedirectHandler,
+    UnixHTTPConnection,
+    UnixHTTPHandler,
+    UnixHTTPSConnection,
+    UnixHTTPSHandler,
+    get_ca_certs,
+    get_channel_binding_cert_hash,
+    getpeercert,
+    unix_socket_patch_httpconnection_connect,
+)
 from .basic import missing_required_lib
-from .common.text.converters import to_bytes, to_native, to_text
+from .common.text.converters import container_to_text, to_bytes, to_native, to_text
 
 # Other names that modules import from here.
 _REEXPORTED = (cookiejar, socket, email.utils, http.client, unquote, urljoin, urlunparse, missing_required_lib, sys)
 
 HAS_SSL = HAS_SSLCONTEXT = HAS_URLPARSE = HAS_CRYPTOGRAPHY = True
 HAS_GSSAPI = False
+GSSAPI_IMP_ERR = "pyplay has no GSSAPI authentication"
+HTTPGSSAPIAuthHandler = None
 HAS_GZIP = True
+GZIP_IMP_ERR = None
 HTTPError = urllib_error.HTTPError
 URLError = urllib_error.URLError
 
@@ -174,7 +192,7 @@ class Request:
             validate_certs=options["validate_certs"],
             use_proxy=options["use_proxy"],
             use_netrc=options["use_netrc"],
-            agent=options["http_agent"] or "ansible-httpget",
+            agent=options["http_agent"] or get_user_agent(),
             client_cert=options["client_cert"],
             client_key=options["client_key"],
             ca_path=options["ca_path"],
@@ -276,14 +294,51 @@ def open_url(url, data=None, headers=None, method=None, **kwargs):
     return Request().open(method or ("POST" if data else "GET"), url, data=data, headers=headers, **kwargs)
 
 
+class MultipartProtocol:
+    """A multipart form, to which fields can be added."""
+
+    def __init__(self):
+        self._boundary = forms.new_boundary()
+        self._parts = []
+        self.content_type = "multipart/form-data; boundary=" + self._boundary
+
+    def add(self, name, filename=None, filepath=None, content=None, cte=None, ct=b"application/octet-stream"):
+        """Add a field, with `content` or with that of the file `filepath`. `cte` is its transfer encoding."""
+        if filepath is not None:
+            with open(filepath, "rb") as stream:
+                content = stream.read()
+        field = {"filename": filename, "mime_type": ct, "multipart_encoding": cte}
+        self._parts.append(forms.part(to_text(name), dict(container_to_text(field), content=content)))
+
+    def as_iter(self):
+        """Yield the body in pieces."""
+        return forms.pieces(self._boundary, self._parts)
+
+    def as_bytes(self):
+        """Return the body."""
+        return b"".join(self.as_iter())
+
+    def as_fp(self):
+        """Return the body as a stream."""
+        return io.BytesIO(self.as_bytes())
+
+
 def prepare_multipart(fields):
     """Encode a multipart form, and return (content type, body). Raises TypeError or ValueError for invalid fields."""
+    form = create_multipart(fields)
+    return form.content_type, form.as_bytes()
+
+
+def create_multipart(fields):
+    """Return a `MultipartProtocol` with `fields`. Raises TypeError or ValueError for invalid fields."""
     if not isinstance(fields, dict):
         raise TypeError("the fields of a form must be a mapping, not %r" % type(fields))
     for name, field in fields.items():
         if not isinstance(field, (str, bytes, dict)):
             raise TypeError("the field %s must be a string or a mapping, not %r" % (name, type(field)))
-    return forms.multipart({name: to_text(field, nonstring="passthru") for name, field in fields.items()})
+    form = MultipartProtocol()
+    form._parts = [forms.part(name, to_text(field, nonstring="passthru")) for name, field in sorted(fields.items())]
+    return form
 
 
 def basic_auth_header(username, password):
@@ -307,6 +362,16 @@ def url_argument_spec():
         "client_key": {"type": "path"},
         "use_gssapi": {"type": "bool", "default": False},
     }
+
+
+def url_redirect_argument_spec():
+    """Return the argument spec of the option `follow_redirects`."""
+    return {"follow_redirects": {"type": "str", "default": "safe", "choices": ["all", "none", "safe", "urllib2"]}}
+
+
+def get_user_agent():
+    """Return the default value of the header User-Agent."""
+    return "ansible-httpget"
 
 
 def fetch_url(

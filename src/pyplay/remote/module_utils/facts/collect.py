@@ -152,6 +152,9 @@ def _hardware(root: Root, request: Gathering) -> dict:
     return facts
 
 
+COLLECTORS = {name: (aliases, needs, gather) for name, _, aliases, needs, gather in _TABLE}
+
+
 class UnknownSubsetError(ValueError):
     """gather_subset names an unknown collector."""
 

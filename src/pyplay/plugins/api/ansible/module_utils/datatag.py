@@ -1,12 +1,3 @@
-"""Types, without the marks on their values."""
+"""As on hosts."""
 
-from typing import Any
-
-
-def native_type_name(value: Any, /) -> str:
-    """Return the name of the type of a value or of a type, ignoring marks such as trust."""
-    value_type = value if isinstance(value, type) else type(value)
-    for base in (str, dict, list, tuple, set, bytes, bool, int, float):
-        if issubclass(value_type, base):
-            return base.__name__
-    return value_type.__name__
+from pyplay.remote.ansible.module_utils.datatag import native_type_name as native_type_name

@@ -1,6 +1,7 @@
 """The abstract collections, under the name that old modules import."""
 
-from .collections import (
+from collections.abc import (
+    Callable,
     Container,
     Hashable,
     ItemsView,
@@ -19,6 +20,6 @@ from .collections import (
 )
 
 __all__ = [
-    "Container", "Hashable", "ItemsView", "Iterable", "Iterator", "KeysView", "Mapping", "MappingView",
+    "Callable", "Container", "Hashable", "ItemsView", "Iterable", "Iterator", "KeysView", "Mapping", "MappingView",
     "MutableMapping", "MutableSequence", "MutableSet", "Sequence", "Set", "Sized", "ValuesView",
 ]  # fmt: skip

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence, Set
 from pyplay.remote.module_utils import no_log
 from pyplay.remote.module_utils.rules import aliases_of, boolean_choice, nested_options, outside_choices
 
+from ..datatag import native_type_name
 from ..errors import (
     AliasError,
     AnsibleFallbackNotFound,
@@ -62,6 +63,7 @@ DEFAULT_TYPE_VALIDATORS = {
     "bits": check_type_bits,
 }
 
+NoneType = type(None)
 PASS_VARS = {
     "check_mode": ("check_mode", False),
     "debug": ("_debug", False),
@@ -258,7 +260,7 @@ def _describe_option(name, context):
 def _conversion_message(what, value, kind, error):
     """Return the message for a value that cannot be converted to `kind`."""
     sentence = "%s is of type %s and we were unable to convert to %s: %s"
-    return sentence % (what, type(value).__name__, kind, error)
+    return sentence % (what, native_type_name(value), kind, error)
 
 
 def _validate_elements(wanted_type, parameter, values, options_context=None, errors=None):

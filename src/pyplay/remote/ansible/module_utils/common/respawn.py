@@ -1,8 +1,10 @@
 """Rerun the module under another interpreter, for libraries that only the system's Python has."""
 
+import atexit
 import io
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -60,3 +62,16 @@ def probe_interpreters_for_module(interpreter_paths, module_name):
         if subprocess.call(probe, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) == 0:
             return path
     return None
+
+
+def get_env_with_pythonpath():
+    """Return a copy of the environment with which another Python can import the module's `module_utils`."""
+    loader = sys.modules["__main__"].__loader__
+    if hasattr(loader, "write_zip"):
+        directory = tempfile.mkdtemp()
+        atexit.register(shutil.rmtree, directory, ignore_errors=True)
+        path = os.path.join(directory, "module.zip")
+        loader.write_zip(path)
+    else:
+        path = __file__.rsplit(os.sep, 4)[0]
+    return dict(os.environ, PYTHONPATH=os.pathsep.join(filter(None, (path, os.environ.get("PYTHONPATH")))))

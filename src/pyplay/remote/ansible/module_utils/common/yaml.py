@@ -13,6 +13,7 @@ else:
     HAS_LIBYAML = hasattr(yaml, "CSafeLoader")
     SafeLoader = yaml.CSafeLoader if HAS_LIBYAML else yaml.SafeLoader
     SafeDumper = yaml.CSafeDumper if HAS_LIBYAML else yaml.SafeDumper
+    Parser = yaml.cyaml.CParser if HAS_LIBYAML else yaml.parser.Parser
     yaml_load = partial(yaml.load, Loader=SafeLoader)
     yaml_load_all = partial(yaml.load_all, Loader=SafeLoader)
     yaml_dump = partial(yaml.dump, Dumper=SafeDumper)

@@ -1,15 +1,11 @@
 """The libselinux functions that modules use, implemented with the kernel's files in /sys/fs/selinux.
 
-Importing this file raises ImportError if the kernel has no SELinux. As in libselinux's Python bindings, the functions
-return a number or a list [status, text]. Failures raise OSError.
+As in libselinux's Python bindings, the functions return a number or a list [status, text]. Failures raise OSError.
 """
 
 import os
 
 from pyplay.remote.module_utils import labels
-
-if not os.path.isdir("/sys/fs/selinux"):
-    raise ImportError("this host has no SELinux")
 
 _LABEL = "security.selinux"
 
@@ -26,7 +22,7 @@ def is_selinux_enabled():
 
 def is_selinux_mls_enabled():
     """Return 1 if SELinux contexts have an MLS level, else 0."""
-    return int(_read("mls") == "1")
+    return int(labels.selinux_enabled() and _read("mls") == "1")
 
 
 def security_getenforce():

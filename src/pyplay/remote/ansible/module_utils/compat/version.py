@@ -2,6 +2,8 @@
 
 import re
 
+RE_FLAGS = re.VERBOSE | re.ASCII
+
 
 class Version:
     """The base class of versions.

@@ -8,7 +8,16 @@ import re
 import shlex
 
 _FILES = ("/etc/os-release", "/usr/lib/os-release")
-_IDS = {"ol": "oracle", "opensuse-leap": "opensuse", "rhel": "rhel"}
+NORMALIZED_OS_ID = {"ol": "oracle", "opensuse-leap": "opensuse"}
+NORMALIZED_DISTRO_ID = {"redhat": "rhel"}
+NORMALIZED_LSB_ID = {
+    "enterpriseenterpriseas": "oracle",
+    "enterpriseenterpriseserver": "oracle",
+    "redhatenterprisecomputenode": "rhel",
+    "redhatenterpriseserver": "rhel",
+    "redhatenterpriseworkstation": "rhel",
+}
+InfoDict = VersionDict = dict
 
 
 def os_release_info():
@@ -60,12 +69,35 @@ def distro_release_info():
     return {"name": match.group(1), "version_id": match.group(2)} if match else {}
 
 
+def uname_info():
+    """Return the id, name and release of the kernel, unless it is Linux, which names no distribution."""
+    kernel = os.uname()
+    if kernel.sysname == "Linux":
+        return {}
+    return {"id": kernel.sysname.lower(), "name": kernel.sysname, "release": kernel.release.partition("-")[0]}
+
+
+def lsb_release_attr(attribute):
+    """Return one entry of `lsb_release_info`, or "" if it is missing."""
+    return lsb_release_info().get(attribute, "")
+
+
+def distro_release_attr(attribute):
+    """Return one entry of `distro_release_info`, or "" if it is missing."""
+    return distro_release_info().get(attribute, "")
+
+
+def uname_attr(attribute):
+    """Return one entry of `uname_info`, or "" if it is missing."""
+    return uname_info().get(attribute, "")
+
+
 def id():  # noqa: A001  # the name that importers use
     """Return the short name: debian, rhel, fedora …; "" if it is unknown."""
     if os.uname().sysname.endswith("BSD"):
         return os.uname().sysname.lower()
     name = os_release_info().get("id", "").lower().replace(" ", "_")
-    return _IDS.get(name, name)
+    return NORMALIZED_OS_ID.get(name, name)
 
 
 def name(pretty=False):
@@ -142,3 +174,21 @@ def info(pretty=False, best=False):
 def linux_distribution(full_distribution_name=True):
     """Return (name, version, code name)."""
     return (name() if full_distribution_name else id(), version(), codename())
+
+
+class LinuxDistribution:
+    """Has the functions of this module as methods. It describes only the running system."""
+
+    def __init__(self, include_lsb=None, os_release_file="", distro_release_file="", **options):
+        if os_release_file or distro_release_file or options.get("root_dir"):
+            raise ValueError("pyplay's distro reads only the host's own files; use the PyPI package distro")
+
+    def __getattr__(self, attribute):
+        if attribute.startswith("_") or attribute not in globals():
+            raise AttributeError(attribute)
+        return globals()[attribute]
+
+
+def main():
+    """Print the name, version and code name."""
+    print("Name: %s\nVersion: %s\nCodename: %s" % (name(pretty=True), version(pretty=True), codename()))  # noqa: T201

@@ -5,8 +5,9 @@ import io
 import operator
 import sys
 import types
+from importlib.util import spec_from_loader  # noqa: F401  # six has it
 
-from . import moves  # noqa: F401  # six.moves is available without a separate import
+from . import moves
 
 PY2 = False
 PY3 = True
@@ -174,3 +175,53 @@ def assertRaisesRegex(self, *args, **kwargs):  # noqa: N802  # the name of six
 def assertRegex(self, *args, **kwargs):  # noqa: N802  # the name of six
     """Assert that a text matches."""
     return self.assertRegex(*args, **kwargs)
+
+
+def assertNotRegex(self, *args, **kwargs):  # noqa: N802  # the name of six
+    """Assert that a text does not match."""
+    return self.assertNotRegex(*args, **kwargs)
+
+
+class MovedModule:
+    """A module that is called `new` in Python 3."""
+
+    def __init__(self, name, old, new=None):
+        self.name, self.mod = name, new or name
+
+
+class MovedAttribute:
+    """An attribute that is `new_attr` of the module `new_mod` in Python 3."""
+
+    def __init__(self, name, old_mod, new_mod, old_attr=None, new_attr=None):
+        self.name, self.mod, self.attr = name, new_mod or name, new_attr or old_attr or name
+
+
+def add_move(move):
+    """Add a `MovedModule` or a `MovedAttribute` to `moves`."""
+    if isinstance(move, MovedAttribute):
+        moves._MEMBERS[move.name] = move.mod, move.attr
+    else:
+        moves._LIBRARY[move.name] = move.mod
+
+
+def remove_move(name):
+    """Remove a name from `moves`. Raises AttributeError."""
+    if not any([table.pop(name, None) for table in (moves._LIBRARY, moves._MEMBERS, vars(moves))]):  # noqa: C419  # from all
+        raise AttributeError("no such move: %r" % name)
+
+
+def _class_of_alias(target):
+    """Return a class of modules that have the attributes of the module `target`."""
+
+    def get(_module, name):
+        return getattr(functools.reduce(getattr, target.split("."), moves), name)
+
+    return type("Module_six_moves_" + target.replace(".", "_"), (types.ModuleType,), {"__getattr__": get})
+
+
+Module_six_moves_urllib = _class_of_alias("urllib")
+Module_six_moves_urllib_error = _class_of_alias("urllib.error")
+Module_six_moves_urllib_parse = _class_of_alias("urllib.parse")
+Module_six_moves_urllib_request = _class_of_alias("urllib.request")
+Module_six_moves_urllib_response = _class_of_alias("urllib.response")
+Module_six_moves_urllib_robotparser = _class_of_alias("urllib.robotparser")

@@ -1,11 +1,3 @@
-"""A value that means "not set"."""
+"""As on hosts."""
 
-from typing import Any
-
-
-class Sentinel:
-    """A value that means "not set"; calling the class returns the class."""
-
-    def __new__(cls) -> Any:
-        """Return the class."""
-        return cls
+from pyplay.remote.ansible.module_utils.common.sentinel import Sentinel as Sentinel

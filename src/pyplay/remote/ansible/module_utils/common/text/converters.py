@@ -10,6 +10,7 @@ it unchanged, `empty` returns an empty string, and `strict` raises TypeError.
 import datetime
 import json
 
+HAS_SURROGATEESCAPE = True
 _SURROGATE_HANDLERS = ("surrogate_or_strict", "surrogate_or_replace", "surrogate_then_replace")
 
 

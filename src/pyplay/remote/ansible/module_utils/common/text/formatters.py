@@ -8,6 +8,8 @@ _ORDERED = sorted(SIZE_RANGES.items(), key=lambda pair: -pair[1])
 _NAMES = {
     "K": "kilo", "M": "mega", "G": "giga", "T": "tera", "P": "peta", "E": "exa", "Z": "zetta", "Y": "yotta"
 }  # fmt: skip
+VALID_UNITS = {"B": (("byte", "B"), ("bit", "b"))}
+VALID_UNITS.update({unit: ((name + "byte", unit + "B"), (name + "bit", unit + "b")) for unit, name in _NAMES.items()})
 
 
 def lenient_lowercase(lst):

@@ -1,16 +1,11 @@
-"""The collector of facts about SELinux."""
+"""Facts about SELinux."""
 
-from pyplay.remote.module_utils.facts import system
-from pyplay.remote.module_utils.facts.root import Root
+from .._setup import SetupCollector
+from ..collector import BaseFactCollector  # noqa: F401  # modules import it from here
 
-from ..collector import BaseFactCollector
+HAVE_SELINUX = True
+SELINUX_MODE_DICT = {1: "enforcing", 0: "permissive", -1: "disabled"}
 
 
-class SelinuxFactCollector(BaseFactCollector):
-    """Collects status, mode and policy."""
-
-    name = "selinux"
-
-    def collect(self, module=None, collected_facts=None):
-        """Return the facts."""
-        return system.selinux(Root())
+class SelinuxFactCollector(SetupCollector, source="selinux"):
+    """Collects the facts of the subset `selinux`."""

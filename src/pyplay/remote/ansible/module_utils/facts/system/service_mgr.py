@@ -1,23 +1,21 @@
-"""The collector of the fact that names the service manager."""
+"""Facts about the service manager."""
 
 import os
+from typing import Any
 
-from pyplay.remote.module_utils.facts import system
-from pyplay.remote.module_utils.facts.root import Root
-
-from ..collector import BaseFactCollector
+from .._setup import SetupCollector
+from ..collector import BaseFactCollector  # noqa: F401  # modules import it from here
 
 
-class ServiceMgrFactCollector(BaseFactCollector):
-    """Collects the name of the service manager."""
-
-    name = "service_mgr"
+class ServiceMgrFactCollector(SetupCollector, source="service_mgr"):
+    """Collects the facts of the subset `service_mgr`."""
 
     @staticmethod
-    def is_systemd_managed(module):
+    def is_systemd_managed(module: Any) -> bool:
         """Whether systemd is this host's init."""
         return bool(module.get_bin_path("systemctl")) and os.path.isdir("/run/systemd/system")
 
-    def collect(self, module=None, collected_facts=None):
-        """Return the facts."""
-        return system.service_manager(Root())
+    @staticmethod
+    def is_systemd_managed_offline(module: Any) -> bool:
+        """Whether systemd would be this host's init, if the host were booted."""
+        return bool(module.get_bin_path("systemctl")) and os.path.realpath("/sbin/init").endswith("/systemd")

@@ -1,0 +1,1 @@
+"""The hardware facts of each platform."""

@@ -1,0 +1,1 @@
+"""The network facts of each platform."""

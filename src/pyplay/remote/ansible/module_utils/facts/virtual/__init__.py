@@ -1,0 +1,1 @@
+"""The virtualization facts of each platform."""

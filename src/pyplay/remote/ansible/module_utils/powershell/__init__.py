@@ -1,0 +1,1 @@
+"""An empty package, as in ansible-core, which keeps its PowerShell files here."""
