@@ -47,7 +47,7 @@ _ADVICE = {
     "chdir": "change to the directory first: `cd DIRECTORY && pyplay ...`",
     "compact-warnings": "omit this option; repeated warnings are shown only once",
     "destroy": "run `pyplay destroy PLAYBOOK`, or preview it with `pyplay plan --destroy PLAYBOOK`",
-    "dry-run": "to preview an apply, run `pyplay plan PLAYBOOK`; for Ansible's check mode, `pyplay PLAYBOOK --check`",
+    "dry-run": "this command has no dry run",
     "input": "omit this option; to skip the confirmation, use `pyplay apply --auto-approve`",
     "lock": "locking cannot be turned off; to wait for a lock, use `pyplay apply --lock-timeout SECONDS`",
     "migrate-state": "to copy the ledger, run `pyplay ledger pull > FILE`, and then `pyplay ledger push FILE`",
@@ -59,6 +59,15 @@ _ADVICE = {
     "upgrade": "to upgrade roles and collections, run `pyplay install -r requirements.yml --upgrade`",
 }
 """What to do instead of another tool's option, in a command that has no equivalent."""
+
+_DRY_RUN_ADVICE = {
+    "apply": "to preview an apply, run `pyplay plan PLAYBOOK`; for Ansible's check mode, `pyplay PLAYBOOK --check`",
+    **dict.fromkeys(
+        ("doc", "doctor", "explain", "graph", "inventory", "plan", "status"),
+        "omit this option; this command changes no host",
+    ),
+}
+"""More precise advice for `--dry-run`, by command."""
 
 _RELATED_COMMANDS = ("playbook", "plan", "apply", "adhoc", "inventory")
 """The commands whose options are easily given to another command."""
@@ -98,6 +107,8 @@ def _hint(name: str, value: str, options: Options, context: click.Context) -> st
         return f"write `{_usage(plural, options[plural])}` instead"
     if name in _EQUIVALENTS and name not in _ADVICE:
         return _other_command_hint(_EQUIVALENTS[name][0].split()[0], context)
+    if name == "dry-run" and (command := context.command_path.partition(" ")[2]) in _DRY_RUN_ADVICE:
+        return _DRY_RUN_ADVICE[command]
     return _ADVICE.get(name)
 
 

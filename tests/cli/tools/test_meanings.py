@@ -63,6 +63,8 @@ def test_ansibles_commands_get_none_of_our_names():
 @pytest.mark.parametrize(("line", "spelling"), [
     ("undo --dry-run", "`--check`"),
     ("apply site.yml --dry-run", "`pyplay plan PLAYBOOK`"),
+    ("inventory --dry-run", "changes no host"),
+    ("ledger unlock --dry-run", "has no dry run"),
     ("apply site.yml --yes", "`--auto-approve`"),
     ("resume --yes", "`--auto-approve`"),
     ("plan site.yml --detailed-exitcode", "`--exit-code`"),
