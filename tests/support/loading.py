@@ -18,6 +18,7 @@ def plain_loader(settings: Any, *, extra_vars: Any = None, vault: Any = None, **
         **dict.fromkeys(("is_overridden", "runs_once"), lambda _: False),
         **dict.fromkeys(("known_modules", "known_lookups"), tuple),
         "collections": Collections.of(settings),
+        "module_options": lambda _: (),
         "render": lambda value, *_: value,
         "route_module": lambda name, *_: (resolve_action(name), ()),
     }

@@ -241,6 +241,9 @@ class _WithoutPlugins:
     def find_lookup(self, name: str) -> bool:
         return True
 
+    def module_options(self, name: str) -> Sequence[str]:
+        return ()
+
     def known_modules(self) -> Iterable[str]:
         return ()
 

@@ -4,18 +4,19 @@ The `playbook` package is in a lower layer than the code that finds them, and ma
 calls that code through the `LoaderServices` protocol.
 """
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Any
 
 from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.diagnostics.model import Diagnostic
 from pyplay.base.source import inputs
-from pyplay.base.source.prefixes import LEGACY_PREFIX
+from pyplay.base.source.prefixes import LEGACY_PREFIX, short_name
 from pyplay.language.playbook.action_table import SHORT_NAMES, traits_of
-from pyplay.language.playbook.builtin import is_builtin
+from pyplay.language.playbook.builtin import is_builtin, resolve_action
 lazy from pyplay.executor.plugin_services import PluginServices
 lazy from pyplay.language.collections.finder import Collections
 lazy from pyplay.language.playbook.model import Play, Task
+lazy from pyplay.tasks.actions.tables import builtin_table
 
 
 class InstalledServices:
@@ -105,6 +106,10 @@ class InstalledServices:
         if name not in self._installed.lookups:
             self.add_role_plugins()
         return name in self._installed.lookups
+
+    def module_options(self, name: str) -> Collection[str]:
+        """Return the options of the built-in module `name`, with their aliases."""
+        return builtin_table(short_name(resolve_action(name))).names
 
     def known_modules(self) -> Iterable[str]:
         """Return the names of all modules."""

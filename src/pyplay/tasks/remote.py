@@ -29,6 +29,7 @@ from pyplay.base.source.shapes import JsonObject, ModuleOptions, Result
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.tasks.call_results import check_facts, fact_rule, note_interpreter, parse_answer, raw_result, suggest_fix
 from pyplay.tasks.call_secrets import learn_url_logins
+from pyplay.tasks.contract.hints import add_shell_hint
 from pyplay.tasks.contract.values import explain
 from pyplay.tasks.destination_resolver import DestinationResolver
 from pyplay.tasks.hand_over import LINUX, OLD_PYTHON, StartOver
@@ -222,6 +223,8 @@ class TaskRemote:
             check_facts(self._request, result, fact_rule(self._request, self._access, name, module, args))
         add_deprecators(result.get("deprecations", []), _full_name(name, module))
         suggest_fix(result, destination)
+        if runs_command:
+            add_shell_hint(result, args)
         note_interpreter(self._request, self._access, result, runner.interpreter, destination)
         self._answered = destination, runner
         return result

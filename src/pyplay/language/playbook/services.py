@@ -3,7 +3,7 @@
 `playbook` may not import the packages that do this work, so the caller passes in an implementation.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from typing import Any, Protocol
 
 lazy from pyplay.base.diagnostics.model import Diagnostic
@@ -62,6 +62,10 @@ class LoaderServices(Protocol):
 
     def find_lookup(self, name: str) -> bool:
         """Whether there is a lookup for `with_NAME`."""
+        ...
+
+    def module_options(self, name: str) -> Collection[str]:
+        """Return the options of the built-in module `name`, for hints. Any other module has none."""
         ...
 
     def known_modules(self) -> Iterable[str]:

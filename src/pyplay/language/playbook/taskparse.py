@@ -8,7 +8,8 @@ from pyplay.base.diagnostics.errors import PlaybookError
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.diagnostics.suggest import did_you_mean, nearest
 from pyplay.base.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
-from pyplay.base.source.shapes import Variables
+from pyplay.base.source.shapes import Variables, is_map
+from pyplay.base.source.splitter import is_one_template
 from pyplay.base.source.text import SourceMap, Trusted, origin_of
 from pyplay.language.playbook import builtin, keywords
 from pyplay.language.playbook.action_table import DATA
@@ -165,6 +166,8 @@ class TaskParser:
         ]
         if not names and not long_forms:  # `gather_facts` is both a play keyword and a module
             names = [key for key in candidates if isinstance(key, str) and builtin.is_builtin(key)]
+        if len(candidates) > 1 and not long_forms and self._report_misplaced_option(raw, names, candidates, kind):
+            return None
         if len(names) + len(long_forms) > 1:
             names = self._likely_modules(names, kind, has_long_form=bool(long_forms))
         for key in candidates:
@@ -191,6 +194,34 @@ class TaskParser:
             return definite + [name for name in names if name not in definite and nearest(name, table) is None]
         non_keywords = [name for name in names if nearest(name, keywords.keywords_of(kind)) is None]
         return non_keywords or names[:1]
+
+    def _report_misplaced_option(self, raw: SourceMap, names: list[str], keys: list[Any], kind: str) -> bool:
+        """Record an error if one of `keys` is an option of the module among `names`. Return whether one is."""
+        for module in names:
+            if key := next((key for key in keys if self._is_option(raw, key, module, names, kind)), None):
+                hint = f"indent it, like every option, further than '{module}:'"
+                self.workspace.error(
+                    "misplaced-option", f"'{key}' is at the level of the task, but belongs to '{module}'",
+                    raw.key_origins.get(key) or raw.origin, length=len(key),
+                    hint="put it under 'args:'" if isinstance(raw[module], str) else hint,
+                )  # fmt: skip
+                return True
+        return False
+
+    def _is_option(self, raw: SourceMap, key: Any, module: str, names: list[str], kind: str) -> bool:
+        """Whether `key` is meant as an option of `module`. A word such as `group` or `shell` may also be a module."""
+        if key == module:
+            return False
+        options, value = self.workspace.services.module_options(module), raw[key]
+        has_arguments = is_map(value) or (isinstance(value, str) and not is_one_template(value) and "=" in value)
+        if key in options:
+            return not (has_arguments and builtin.is_builtin(key))
+        if has_arguments or value is None or (options and raw[module] is not None):
+            return False
+        # The options are unknown, or all are misplaced. So take any word that is neither a module nor a keyword.
+        modules = self._likely_modules(names, kind, has_long_form=False)
+        is_module = builtin.is_builtin(str(key)) or "." in str(key) or key in self.workspace.services.known_modules()
+        return module == names[0] and module in modules and key in modules and not is_module
 
     def _report_two_actions(self, raw: SourceMap, names: list[str]) -> None:
         first, second = names[0], names[1]

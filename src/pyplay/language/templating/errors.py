@@ -22,7 +22,8 @@ from pyplay.language.collections.homes import home_hint
 from pyplay.language.templating.compiler.named_calls import named_calls
 from pyplay.language.templating.old_forms import OLD_VALUE_HINT, may_have_worked
 from pyplay.language.templating.scope import ALIASES, MISSING
-from pyplay.language.templating.undefined import Undefined, UndefinedUse
+from pyplay.language.templating.undefined import Undefined, UndefinedUse, type_name
+lazy from pyplay.base.source.vars_directories import unread_definition_hint
 lazy from pyplay.language.templating.compiler.calls import CallTable
 lazy from pyplay.language.templating.rendering import Renderer
 lazy from pyplay.language.templating.template_fixes import find_fix
@@ -75,6 +76,10 @@ def _undefined_hint(undefined: Undefined, templar: Renderer) -> str:
     """Return a hint for a variable, attribute or key that is missing, or ""."""
     if undefined.owner is missing and undefined.name in ALIASES:
         return "no setting, option or keyword defines it here: set it in the inventory, or use `default`"
+    if undefined.name and (undefined.owner is missing or type_name(undefined.owner).startswith("hostvars")):
+        directories = [templar.scope.get(name) for name in ("playbook_dir", "inventory_dir")]
+        if hint := unread_definition_hint(undefined.name, [path for path in directories if isinstance(path, str)]):
+            return hint
     candidates = templar.scope.names() if undefined.owner is missing else _members(undefined.owner)
     hint = did_you_mean(undefined.name, sorted({str(key) for key in candidates})) if undefined.name else ""
     if not hint and _lacks_facts(undefined, templar):

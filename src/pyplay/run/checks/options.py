@@ -169,12 +169,17 @@ def _to_diagnostic(fault: Fault, task: Task, table: OptionTable) -> Diagnostic:
     key, origin, length = _locate(fault, task, table)
     secret = bool(table.options.get(table.names.get(key, key), {}).get("no_log")) or task.no_log is not None
     message = "invalid value for this option" if secret and fault.code != "missing-option" else fault.message
+    hint = "" if secret else fault.help
+    name_origin = origin_of(task.name)
+    lacks_name = fault.code == "missing-option" and re.search(r"\bname\b", message)
+    if lacks_name and name_origin and name_origin.line > task.origin.line:
+        hint = f"'name' is at the level of the task: if it is the option, indent it further than '{task.action}:'"
     return Diagnostic(
         fault.code,
         f"{task.action}: {message}",
         origin,
         length=length,
-        help="" if secret else fault.help,
+        help=hint,
         key=fault.option,
     )
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 lazy from pyplay.base.diagnostics.libraries import install_advice
 lazy from pyplay.base.diagnostics.model import Diagnostic
-lazy from pyplay.base.source.shapes import Result, ResultView
+lazy from pyplay.base.source.shapes import ModuleOptions, Result, ResultView
 
 HINT = "_ansible_hint"
 """The key of a result that holds its hint."""
@@ -14,6 +14,11 @@ HINT = "_ansible_hint"
 REPORTED_ONCE = frozenset({"no-vault-password", "wrong-vault-password"})
 """Error codes whose fix is the same for every host and value. The fix is shown as a hint, not in each message."""
 
+SHELL_OPERATOR = "`command` runs no shell, so it passes '{}' to the program as an argument"
+USE_SHELL = "use the module `shell` for pipes, redirections and several commands"
+
+_QUOTED = r"""(?s)\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}|\\.|'[^']*'|"(?:\\.|[^"\\])*\""""
+_OPERATOR = r"(?<!\S)(\|\|?|&&|[12&]?>>?(?![=>])|<<?(?=\s))|(?<=\w)(;)\s+\w"
 _PERMISSION_ERROR = (
     r"\[Errno 13\]|Permission denied|Access denied|Operation not permitted|Interactive authentication required"
     r"|[Aa]re you root|must be (?:root|privileged)|[Rr]oot privileges"
@@ -53,6 +58,24 @@ def add_library_hint(result: Result) -> None:
     if match := re.search(_MISSING_LIBRARY, message):
         other = "" if f" Python {sys.executable}." in message else f", and set {_OWN_PYTHON} for this host"
         result[HINT] = install_advice(match[1]) + other
+
+
+def add_shell_hint(result: Result, args: ModuleOptions) -> None:
+    """If a `command` with these `args` has failed and seems to need a shell, add a hint to `result` (in place)."""
+    if result.get("failed") and (operator := shell_operator(args)):
+        result[HINT] = f"{SHELL_OPERATOR.format(operator)}: {USE_SHELL}"
+
+
+def shell_operator(args: ModuleOptions) -> str:
+    """Return the first unquoted operator of a shell in the line that `command` runs without one, or ""."""
+    line = args.get("_raw_params") or args.get("cmd")
+    if args.get("_uses_shell") or not isinstance(line, str):
+        return ""
+    unquoted = re.sub(_QUOTED, "x", line)
+    match = re.search(_OPERATOR, unquoted)
+    if match is None or re.search(r"(^|[\s/])ssh\s", unquoted[: match.start()]):  # ssh passes it to a remote shell
+        return ""
+    return match[1] or match[2]
 
 
 def _is_denied(result: ResultView) -> bool:
