@@ -1,5 +1,6 @@
 """`pyplay doctor`."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -102,8 +103,13 @@ def test_each_difference_is_found(pyplay):
                   vars_prompt: [{name: asked}]
                   tasks:
                     - {raw: id, delegate_to: bastion, notify: "h {{ item }}", loop: "[1]"}
-                    - git: {repo: a, dest: "{{ a | union(b) }}"}
-                    - git: {repo: a, dest: "{{ a | union(b) | sort }}", force: true}
+                    - {template: {src: t, dest: /t, newline_sequence: '\\r\\n'}}
+                    - lineinfile: {path: /other, line: a}
+                    - lineinfile: {path: /t, line: "{{ 1 | own }}"}
+                    - file: {path: /program, mode: "4755"}
+                    - copy: {src: /program, dest: /bin/program, remote_src: true}
+                    - set_fact: {tier: gold, cacheable: true}
+                    - loader:
                     - block: [include_tasks: more.yml]
                       rescue: [ping: ]
                     - mount: {path: swap, src: /swap, fstype: swap, state: present}
@@ -111,31 +117,61 @@ def test_each_difference_is_found(pyplay):
                   handlers: [{name: h, include_tasks: guarded.yml}]
                 """,
             "guarded.yml": "- {block: [ping: ], rescue: [ping: ]}",
+            "t": "",
+            "groups.yml": "plugin: constructed",
+            "group_vars/all.yml": "tier: unknown",
+            "ansible.cfg": "[defaults]\nfact_caching = jsonfile\nfact_caching_connection = cache",
+            "library/loader.py": "facts = json.load(file)\nmodule.exit_json(ansible_facts=facts)",
+            "filter_plugins/own.py": """
+                import yaml
+                def own(value):
+                    yaml.add_representer(str, None)
+                class FilterModule:
+                    def filters(self):
+                        return {"own": own}
+                """,
         }
     )
-    done = pyplay("doctor", "-v", "-i", "a,b,c,d,e,f", "site.yml", ANSIBLE_SKIP_TAGS="always")
+    done = pyplay("doctor", "-v", "-i", "a,b,c,d,e,f", "-i", "groups.yml", "site.yml", ANSIBLE_SKIP_TAGS="always")
     found = section(done, "can change a host")
     assert [name for name, text in DIFFERENCES.items() if text not in found] == [], done.out
     assert "site.yml:7" not in found
 
 
+@pytest.mark.parametrize(("tasks", "names"), [
+    ("debug: {msg: '{{ [1] | union([2]) }}'}, git: {repo: a, dest: b}", []),
+    ("{ping: , with_items: '{{ text }}'}", ["loop_text"]),
+    ("{ping: , loop: '{{ text | from_json }}'}", []),
+    ("copy: {src: dos.ini, dest: /a}, replace: {path: /a, regexp: a}", ["crlf"]),
+    ("copy: {src: unix.ini, dest: /a}, replace: {path: /a, regexp: a}", []),
+    ("file: {path: /a, mode: u+s}, copy: {src: /a, dest: /b, remote_src: true}", ["setuid"]),
+    ("file: {path: /a, mode: 04755}, copy: {src: /a, dest: /b, remote_src: true, mode: preserve}", []),
+    ("file: {path: /a, mode: 0755}, copy: {src: /a, dest: /b, remote_src: true}", []),
+    ("set_fact: {text: a, cacheable: true}", []),
+])  # fmt: skip
+def test_a_difference_is_noted_only_where_the_project_shows_it(pyplay, tasks, names):
+    pyplay.write({"site.yml": f"- {{hosts: all, vars: {{text: '[1]'}}, tasks: [{tasks}]}}", "files/unix.ini": "a\n"})
+    (pyplay.root / "files/dos.ini").write_bytes(b"a\r\n")
+    done = pyplay("doctor", "-i", "one,", "site.yml")
+    assert (done.code, [name for name, text in DIFFERENCES.items() if text in done.out]) == (0, names), done.out
+
+
 def test_the_reference_has_no_difference_that_the_doctor_forgets():
     page = (Path(__file__).parents[3] / "docs/reference/differences.md").read_text()
-    table = page.partition("## Differences that can change a host")[2].partition("\n##")[0]
-    introduction, _, table = table.partition("| case |")
-    assert "the order of `union`" in introduction
+    titles = ("## Differences that a working playbook can meet", "## Differences that can change a host")
+    tables = re.findall(r"(?m)^\| case \|.*\n\|-.*((?:\n\|.*)*)", "".join(
+        page.partition(title)[2].partition("\n##")[0] for title in titles
+    ))  # fmt: skip
     unseen = (
+        "a background job",
+        "a broken inventory source",  # it is reported with the inventory
         "the network fails",
         "a role's templated",
-        "a fact has the name",
-        "a broken inventory source",
         "a task's",
         "a `become_user`",
     )
-    rows = [line for line in table.splitlines() if line.startswith("| ")]
-    assert len([row for row in rows if not row.removeprefix("| ").startswith(unseen)]) == len(
-        DIFFERENCES.keys() - {"set_order"}
-    )
+    rows = "".join(tables).strip().splitlines()
+    assert len([row for row in rows if not row.removeprefix("| ").startswith(unseen)]) == len(DIFFERENCES)
 
 
 def test_files_that_only_a_run_can_name(pyplay):

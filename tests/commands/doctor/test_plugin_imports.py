@@ -54,6 +54,17 @@ def test_a_plugin_that_python_cannot_parse_is_an_error(pyplay, code, is_valid):
     assert (done.code, "(probe.py, line 1)" in done.out) == ((0, False) if is_valid else (1, True)), done.out
 
 
+def test_a_condition_on_the_second_line_of_a_requirement_counts(pyplay):
+    documentation = "requirements:\n  - needed_lib\n  - L(backports.lzma) (Python\n    2) if using xz.\nnotes: if"
+    code = "try:\n import needed_lib\n from backports import lzma\nexcept ImportError:\n pass"
+    pyplay.write({
+        f"{PLUGINS}/modules/pack.py": f'DOCUMENTATION = """\n{documentation}\n"""\n{code}',
+        "site.yml": "- {hosts: localhost, tasks: [acme.shop.pack: ]}",
+    })  # fmt: skip
+    out = pyplay("doctor", "site.yml").out
+    assert ("needed_lib" in out, "backports" in out) == (True, False), out
+
+
 def test_a_mistyped_name_among_the_forked_plugins_is_pointed_out(pyplay):
     pyplay.write({
         "action_plugins/probe.py": CLASS,

@@ -28,6 +28,7 @@ from pyplay.commands.doctor.conditions import has_bare_template, is_literal_non_
 from pyplay.commands.doctor.findings import GIVE_PASSWORD, NO_PLAYBOOK, REMOVED_IN, Finding, Findings
 from pyplay.commands.doctor.installs import add_installs
 from pyplay.commands.doctor.inventory import check_inventory
+from pyplay.commands.doctor.misspellings import MisspellingCheck
 from pyplay.commands.doctor.pins import find_pin, project_folders
 from pyplay.commands.doctor.plugin_imports import source_of
 from pyplay.commands.doctor.plugins import PluginCheck, may_be_ours
@@ -59,6 +60,7 @@ from pyplay.scheduler.render import flattened, host_pattern
 from pyplay.scheduler.strategy.registry import find_strategy
 from pyplay.tasks.actions.tables import OptionTables
 from pyplay.tasks.ansible_core.programs import install_advice
+from pyplay.tasks.contract.hints import SHELL_OPERATOR, USE_SHELL, shell_operator
 from pyplay.tasks.hand_over import HandOver
 from pyplay.tasks.hosts.option_sources import PROGRAM
 from pyplay.tasks.projections import projections
@@ -137,6 +139,7 @@ class _Examination(Reachable):
         self.project = project
         self._accepts_old_forms = project.settings.accepts_legacy_syntax and not scope.portable
         self._plugins = PluginCheck(project, self._findings)
+        self._misspellings = MisspellingCheck(project, self._findings)
         self._checked: set[object] = set()  # template files and mappings of variables
         self._checked_values: dict[int, object] = {}  # by id
         self._folders: dict[str, None] = {}  # where tasks look for templates
@@ -144,6 +147,7 @@ class _Examination(Reachable):
         self._devices: set[str] = set()
         self._connections: dict[str, str] = {}  # those that variables choose, each with its first host
         self._assigned: set[str] = set()  # the variables that the tasks so far may have set
+        self._inventory_names: set[str] = set()  # of its variables
         self._tables = OptionTables(project.search)
         self._hand_over = HandOver(project.search, project.plugins.classes.find)
         self._handed_over: dict[str, bool] = {}  # by `route_key`
@@ -204,6 +208,8 @@ class _Examination(Reachable):
         for warning in self._broken:
             if not any(path in f"{warning.origin} {warning.message}" for path in self._plugins.reported):
                 self._findings.add_diagnostic(warning)
+        self._scope.on_progress("checking the names of variables", "")
+        self._misspellings.run()
         add_installs(project, self._findings)
         differences.check_compat(project.settings, self._findings)
         self._findings.add("not_checked", differences.UNSEEN)
@@ -292,13 +298,15 @@ class _Examination(Reachable):
                 self._task(play, task, certain=certain)
                 if not self._is_handed_over(play, task, hosts, variables):
                     self._execution(task, certain=certain)
-                self._conditions(task, partial(variables.templar, next(iter(hosts), None), play, task), certain=certain)
+                templar = partial(variables.templar, next(iter(hosts), None), play, task)
+                self._conditions(task, templar, certain=certain)
                 self._find_devices(play, task, hosts, variables)
-                if self._runs_with_our_python(play, task, hosts, variables):
-                    self._module_libraries(task, certain=certain)
-                for name in differences.of_task(play, task, rescued=position.rescued):
+                self._module(task, partial(self._runs_with_our_python, play, task, hosts, variables), certain=certain)
+                for name in differences.of_task(play, task, templar, rescued=position.rescued):
                     if name != "loop_text" or not self._findings.is_pinned_old:
                         self._findings.add("difference", differences.DIFFERENCES[name], task.origin)
+        for name, place in differences.between_tasks(project, self._inventory_names):
+            self._findings.add("difference", differences.DIFFERENCES[name], place)
         with self._noting_errors(but=_TEMPLATE_CODES if self._findings.of("blocker", "error") else ()):
             check_syntax(project, plays, variables)
 
@@ -352,6 +360,7 @@ class _Examination(Reachable):
             self._findings.add("difference", differences.DIFFERENCES[name], place)
         self._variables(play.vars)
         self._variables(play.file_vars)
+        self._misspellings.add(project.extra_vars, play.vars, play.file_vars)
         defaults = {"connection": project.settings.transport, "become": project.settings.become_method}
         for host in hosts:
             scope = variables.templar(host, play, connected=False).scope
@@ -361,6 +370,8 @@ class _Examination(Reachable):
             self._connections.setdefault(str(scope.get("ansible_connection")), f"host {host}")
             for values in unwrapped(scope).inventory_vars:
                 self._variables(values)
+                self._misspellings.add(values)
+                self._inventory_names.update(values)
 
     def _find_devices(self, play: Play, task: Task, hosts: Sequence[str], variables: LazyVariables) -> None:
         if (route := (id(play), str(task.connection))) in self._checked:
@@ -386,6 +397,11 @@ class _Examination(Reachable):
     def _task(self, play: Play, task: Task, *, certain: bool) -> None:
         for values in (task.vars, *task.block_vars, *((task.role.vars, task.role.defaults) if task.role else ())):
             self._variables(values)
+        if task.role:
+            self._misspellings.add(task.role.params, task.role.entry_vars, place=task.role.origin)
+        elif short_name(task.resolved_action) == "set_fact":
+            self._misspellings.add(task.args, place=task.origin)
+        self._misspellings.add(task.vars, *task.block_vars, *task.include_params, place=task.origin)
         keywords = task.loop, task.environment, task.delegate_to, task.become_user, projections(task)
         for text in templates_in([dict(task.args), *keywords]):
             self._plugins.template(text, text.origin or task.origin, certain=certain)
@@ -409,6 +425,8 @@ class _Examination(Reachable):
         if task.kind is not TaskKind.META and not is_unknown(task.action) and (table := self._tables.of(task)):
             for diagnostic in option_diagnostics(task, table, compat=self.project.settings.accepts_legacy_syntax):
                 self._findings.add_diagnostic(diagnostic, certain=False)  # `check_plays` finds those that are certain
+        if short_name(task.resolved_action) == "command" and (operator := shell_operator(task.args)):
+            self._findings.add("mistake", SHELL_OPERATOR.format(operator), task.origin, USE_SHELL)
         if action := self.project.search.action_plugin(task):
             self._action_names |= {action.name, task.action}
             if action.path:
@@ -464,12 +482,17 @@ class _Examination(Reachable):
             return True
         return not self._devices.isdisjoint(targets)
 
-    def _module_libraries(self, task: Task, *, certain: bool) -> None:
+    def _module(self, task: Task, runs_with_our_python: Callable[[], bool], *, certain: bool) -> None:
+        """Check the module of `task`, unless it is built in."""
         roles = task.role_paths
         with suppress(AuthorError):  # the loader has reported an unknown module
             file = self.project.search.find(task.action, roles=roles, collections=task.collections)
-            if not file.builtin:
+            if file.builtin:
+                return
+            if runs_with_our_python():
                 self._plugins.libraries(f"the module {task.action}", file.place, certain=certain)
+            if differences.module_loads_facts(file.place):
+                self._findings.add("difference", differences.DIFFERENCES["fact_names"], task.origin)
 
     def texts(self, template: str, task: Task) -> list[str] | None:
         """Render a template that reads only where its task stands. Any other variable may differ in a run."""

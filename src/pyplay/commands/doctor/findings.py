@@ -23,7 +23,7 @@ from pyplay.report.shown import join_names
 
 Section = Literal[
     "blocker", "unportable", "error", "step", "step_if_reached", "if_reached", "error_if_reached", "handed_over",
-    "cluster", "difference", "setting", "warning", "found", "not_checked",
+    "cluster", "mistake", "difference", "setting", "warning", "found", "not_checked",
 ]  # fmt: skip
 _TITLES: dict[Section, str] = {
     "blocker": "Blockers",
@@ -35,6 +35,7 @@ _TITLES: dict[Section, str] = {
     "error_if_reached": "Errors that Ansible reports too, only if a run reaches these tasks",
     "handed_over": "Executed by ansible-core",
     "cluster": "The cluster",
+    "mistake": "Likely mistakes",
     "difference": "Differences from ansible-core that can change a host",
     "setting": "Settings without effect",
     "warning": "Warnings",

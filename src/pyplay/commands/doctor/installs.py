@@ -67,6 +67,12 @@ def add_installs(project: Project, findings: Findings) -> None:
         findings.add_step(step, user, certain=any(libraries.values()))
 
 
+def needed_roles(project: Project, findings: Findings) -> set[str]:
+    """Return the roles that the project lists for installation, and those that a play lacks."""
+    listed = {name for _, names in _sources(project) for kind, name in names if kind == "role"}
+    return listed | findings.missing["role"].keys()
+
+
 def _add_step(findings: Findings, command: str, names: dict[str, bool]) -> None:
     for name in names:
         findings.add_step(Finding(command, NEEDED_BY_BOTH), name, certain=any(names.values()))

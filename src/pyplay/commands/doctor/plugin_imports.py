@@ -65,17 +65,21 @@ def syntax_error(path: Path) -> str:
     return ""
 
 
+def parse_file(path: Path) -> ast.Module:
+    """Return the syntax tree of a file. It is empty if the file is not valid Python."""
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            return ast.parse(source_of(path), path.name)
+    except SyntaxError, ValueError:  # a module in another language
+        return ast.Module()
+
+
 @cache
 def _imports(path: Path) -> list[Import]:
     """Return the imports in a file. Reading an attribute of `ansible.constants` counts as importing it."""
-    try:
-        with warnings.catch_warnings(action="ignore"):
-            tree = ast.parse(source_of(path), path.name)
-    except SyntaxError, ValueError:  # a module in another language
-        return []
     imports: list[Import] = []
     constants: set[str] = set()  # the file's names for that module
-    for node, need in _walk(tree, Need.ALWAYS):
+    for node, need in _walk(parse_file(path), Need.ALWAYS):
         if isinstance(node, ast.Import):
             imports += [Import(alias.name, "", need) for alias in node.names]
             constants.update(alias.asname for alias in node.names if alias.asname and alias.name == _CONSTANTS)

@@ -18,7 +18,7 @@ from pyplay.base.diagnostics.libraries import PACKAGES
 from pyplay.base.diagnostics.model import Origin
 from pyplay.base.source.prefixes import short_name
 from pyplay.base.source.syntax_trees import parse_expression
-from pyplay.commands.doctor.differences import DIFFERENCES, SET_FILTERS
+from pyplay.commands.doctor.differences import DIFFERENCES, plugin_changes_module
 from pyplay.commands.doctor.findings import Finding, Findings
 from pyplay.commands.doctor.plugin_imports import Need, outside_imports, source_of, syntax_error
 from pyplay.language.collections.finder import Collections, split_name
@@ -34,7 +34,7 @@ lazy from pyplay.plugins.callbacks.modules import added_names
 lazy from pyplay.run.project import Project
 
 _LOOKUP_CALLS = ("lookup", "query", "q")
-_REQUIREMENTS = re.compile(r"(?m)^ *requirements:(.*(?:\n +-.*|\n-.*)*)")
+_REQUIREMENTS = re.compile(r"(?m)^ *requirements:(.*(?:\n( *)-.*(?:\n\2 +[^-\s].*)*)*)")  # an entry may be wrapped
 _FRAGMENTS = re.compile(r"(?m)^ *extends_documentation_fragment:(.*(?:\n *-.*)*)")
 _ENTRY_START = re.compile(r"(?m)^ *-|[\[\]]")
 _CONDITION = re.compile(
@@ -49,7 +49,7 @@ class _Uses(NamedTuple):
     """What a template uses. Each of the `calls` is a kind, a name, and whether every rendering makes that call."""
 
     calls: Sequence[tuple[str, str, bool]]
-    differences: Sequence[str]
+    has_salt: bool
     reads_version: bool
     tree: nodes.Node
 
@@ -166,8 +166,8 @@ class PluginCheck:
                 self._findings.add_fault(f"a template cannot be parsed: {error.message}", place, certain=certain)
                 return None
             uses = self._templates[text, bare] = _uses_of(tree)
-        for name in uses.differences:
-            self._findings.add("difference", DIFFERENCES[name], place)
+        if uses.has_salt:
+            self._findings.add("difference", DIFFERENCES["salt"], place)
         settings = self._project.settings
         pin = self._findings.pin
         is_reported = pin is not None and settings.compatible_version.startswith(f"2.{pin.minor}.")
@@ -187,6 +187,8 @@ class PluginCheck:
         path = self._files[kind, name]
         if path is not None and not self.imports(kind, f"the {kind} {name}", path, place, certain=certain):
             return
+        if path is not None and "/ansible_collections/" not in path and plugin_changes_module(path):
+            self._findings.add("difference", DIFFERENCES["shared_module"], place)
         table = environment.lookups if kind == "lookup" else getattr(environment.jinja, f"{kind}s")
         try:
             if name not in table and short_name(name) not in table:
@@ -252,13 +254,10 @@ def _uses_of(tree: nodes.Node) -> _Uses:
             case _:
                 pass
     filters = [node for node in found if isinstance(node, nodes.Filter)]
-    sorted_inputs = [node.node for node in filters if node.name in ("sort", "length", "count")]
-    unsorted_sets = (node for node in filters if short_name(node.name) in SET_FILTERS and node not in sorted_inputs)
     reads_version = any(node.name == "ansible_version" for node in tree.find_all(nodes.Name))
     hashes = (node for node in filters if short_name(node.name) == "password_hash")
     salted = (node for node in hashes if node.args[1:] or any(each.key == "salt" for each in node.kwargs))
-    met = {"set_order": any(unsorted_sets), "salt": any(salted)}
-    return _Uses(list(dict.fromkeys(calls)), [name for name in met if met[name]], reads_version, tree)
+    return _Uses(list(dict.fromkeys(calls)), any(salted), reads_version, tree)
 
 
 def missing_libraries(path: str, collections: Collections, failed: str = "") -> dict[str, bool]:
@@ -290,9 +289,10 @@ def missing_libraries(path: str, collections: Collections, failed: str = "") -> 
 
 
 def _requirements(path: Path, collections: Collections) -> Iterator[str]:
-    """Yield the `requirements` of the documentation in `path`, beside it, and in its fragments."""
+    """Return the `requirements` of the documentation in `path`, beside it, and in its fragments."""
     text = source_of(path) + "".join(source_of(path.with_suffix(suffix)) for suffix in (".yml", ".yaml"))
-    yield from _REQUIREMENTS.findall(text)
+    texts = [text]
     for name, fragment in re.findall(r"(\w+\.\w+)\.(\w+)", " ".join(_FRAGMENTS.findall(text))):
         if collection := collections.find(name):
-            yield from _REQUIREMENTS.findall(source_of(Path(collection.directory("doc_fragments"), f"{fragment}.py")))
+            texts.append(source_of(Path(collection.directory("doc_fragments"), f"{fragment}.py")))
+    return (match[1] for each in texts for match in _REQUIREMENTS.finditer(each))
