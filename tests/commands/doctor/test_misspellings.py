@@ -45,7 +45,7 @@ def test_a_sibling_is_no_misspelling(name, other):
     ({"site.yml": "- {hosts: all, roles: [{role: shop, shop_prot: 1}]}"}, "site.yml", "(site.yml:1)"),
     ({"site.yml": "- {hosts: all, tasks: [{import_role: {name: shop}, vars: {shop_prot: 1}}]}"}, "site.yml", "prot"),
     (TYPO | {"other.yml": "a: \"{{ vars['blog_' ~ b] }}\"", "requirements.yml": "- name: acme.blog"}, "", "prot"),
-    ({"vars/a.yml": "shop_prot: 1", "tasks/a.yml": ""}, "-e @vars/a.yml", "(vars/a.yml:1)"),
+    ({"vars/a.yml": "shop_prot: 1", "tasks/a.yml": ""}, "-e @vars/a.yml", "(-e)"),
     ({"group_vars/all.yml": "{hop_port: 1, 3: a, '': b}"}, "", "did you mean 'shop_port'?"),
     ({"group_var/all.yml": ""}, "", "rename it to group_vars"),
 ])  # fmt: skip

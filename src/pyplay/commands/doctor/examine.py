@@ -360,7 +360,8 @@ class _Examination(Reachable):
             self._findings.add("difference", differences.DIFFERENCES[name], place)
         self._variables(play.vars)
         self._variables(play.file_vars)
-        self._misspellings.add(project.extra_vars, play.vars, play.file_vars)
+        self._misspellings.add(project.extra_vars, place="-e")
+        self._misspellings.add(play.vars, play.file_vars, place=play.origin)
         defaults = {"connection": project.settings.transport, "become": project.settings.become_method}
         for host in hosts:
             scope = variables.templar(host, play, connected=False).scope
@@ -370,7 +371,7 @@ class _Examination(Reachable):
             self._connections.setdefault(str(scope.get("ansible_connection")), f"host {host}")
             for values in unwrapped(scope).inventory_vars:
                 self._variables(values)
-                self._misspellings.add(values)
+                self._misspellings.add(values, place=f"host {host}")
                 self._inventory_names.update(values)
 
     def _find_devices(self, play: Play, task: Task, hosts: Sequence[str], variables: LazyVariables) -> None:
@@ -398,7 +399,7 @@ class _Examination(Reachable):
         for values in (task.vars, *task.block_vars, *((task.role.vars, task.role.defaults) if task.role else ())):
             self._variables(values)
         if task.role:
-            self._misspellings.add(task.role.params, task.role.entry_vars, place=task.role.origin)
+            self._misspellings.add(task.role.params, task.role.entry_vars, place=task.role.origin or task.origin)
         elif short_name(task.resolved_action) == "set_fact":
             self._misspellings.add(task.args, place=task.origin)
         self._misspellings.add(task.vars, *task.block_vars, *task.include_params, place=task.origin)

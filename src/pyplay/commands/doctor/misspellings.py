@@ -76,10 +76,10 @@ class MisspellingCheck:
 
     def __init__(self, project: Project, findings: Findings) -> None:
         self._project, self._findings = project, findings
-        self._mappings: dict[int, tuple[Variables, Origin | None]] = {}  # by id
+        self._mappings: dict[int, tuple[Variables, Origin | str]] = {}  # by id
         self._reads: dict[Path, set[str]] = {}
 
-    def add(self, *mappings: Variables, place: Origin | None = None) -> None:
+    def add(self, *mappings: Variables, place: Origin | str) -> None:
         """Note variables that the inventory, `-e` or a play sets. `place` is for those without an origin."""
         for values in mappings:
             self._mappings.setdefault(id(values), (values, place))
@@ -161,7 +161,7 @@ class MisspellingCheck:
         """The text of the whole project, and of the neighbours of its roles."""
         folders = [*self._roles, *(project_root(Path(path)) for path in self._directories)]
         folders += [role.parent for role in self._roles]
-        files = [*_files_in(folders), *(Path(file[1:]) for file in self._project.extra_vars_files.values())]
+        files = [*_files_in(folders), *(Path(file[1:]).absolute() for file in self._project.extra_vars_files.values())]
         return self._role_texts | self._read(file for file in files if file not in self._role_texts)
 
     @cached_property
