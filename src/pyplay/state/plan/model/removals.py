@@ -321,7 +321,7 @@ class Orphans:
     `ended_effects` has the machine and id of each `Effect` whose task or item is gone, which the prune forgets.
     `left_effects` has what remains of them on the hosts.
 
-    `left_access` has the lines that name the orphans which still grant access after the prune, and `access_advice`
+    `left_access` has the lines that name the orphans which stay and are not harmless, and `access_advice`
     those that say what to do about them. `access_trials` has their forced removals, which are only ever probed.
     """
 
