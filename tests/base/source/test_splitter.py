@@ -37,26 +37,31 @@ def test_key_value_words(text: str, expected: dict[str, str]) -> None:
 @pytest.mark.parametrize(
     ("text", "raw", "options"),
     [
-        ('echo "a   b"    c   chdir=/tmp   d', 'echo "a   b"    c d', {"chdir": "/tmp"}),
-        ("echo x=1\necho foo=bar   chdir=/tmp\necho y", "echo x=1\necho foo=bar\necho y", {"chdir": "/tmp"}),
+        ('echo "a   b"    c   chdir=/tmp   d', 'echo "a   b"    c   d', {"chdir": "/tmp"}),
+        ("echo x=1\necho foo=bar   chdir=/tmp\necho y", "echo x=1\necho foo=bar  \necho y", {"chdir": "/tmp"}),
         ("echo a \\\n   b chdir=/x", "echo a   b", {"chdir": "/x"}),
         ("echo a \\\nb\n", "echo a b\n", {}),
         ("echo a \\\n\\\n b", "echo a b", {}),
         ("for i in 1 2; do \\\n  echo $i; \\\ndone\n", "for i in 1 2; do  echo $i; done\n", {}),
         ("echo a \\\nchdir=/x", "echo a", {"chdir": "/x"}),
-        ("echo a\n  \\\necho b", "echo a\necho b", {}),
+        ("echo a\n  \\\necho b", "echo a\n  echo b", {}),
         ("echo a \\ b", "echo a b", {}),
         ("echo \\\n", "echo", {}),
         ('echo "a \\\n b" c\\ d \\\\', 'echo "a \\\n b" c\\ d \\\\', {}),
         ("  echo a  ", "  echo a  ", {}),
         ("\n\necho a\n\n", "\n\necho a\n\n", {}),
         ("echo a creates=/x \n", "echo a", {"creates": "/x"}),
-        ("echo 'it\"s'  creates='/a b'", "echo 'it\"s'", {"creates": "/a b"}),
+        ("echo 'it\"s'  creates='/a b'", "echo 'it\"s' ", {"creates": "/a b"}),
         ("creates=/x touch /x", "touch /x", {"creates": "/x"}),
         ("cat <<E\n  deep\n\nE", "cat <<E\n  deep\n\nE", {}),
+        (" cat <<E\n a\n \n  b\n E\n", "cat <<E\na\n \n  b\nE\n", {}),
+        ("echo a=1\n b 'c\n d' {{ e\n }}", "echo a=1\nb 'c\n d' {{ e\n }}", {}),
+        ("echo =a\\tb ==a\\tb", "echo =a\tb ==a\\tb", {}),
     ],
 )
-def test_command_lines_stay_as_they_were_written(text: str, raw: str, options: dict[str, str]) -> None:
+def test_command_lines_keep_the_white_space_that_ansible_core_keeps(
+    text: str, raw: str, options: dict[str, str]
+) -> None:
     assert parse_kv(text, raw_options=RAW) == {**options, "_raw_params": raw}
 
 

@@ -13,6 +13,7 @@ from pyplay.base.source.text import SourceMap, Trusted, may_be_evaluated, origin
 
 _CLOSERS = {"{{": "}}", "{%": "%}", "{#": "#}"}
 _SPECIAL = re.compile(r"[{'\"\\]")
+_NEEDS_SPLITTING = re.compile(r"[{'\"\\=]|^ [^ \n]", re.MULTILINE)
 _WORD = re.compile(r"[^ \n]+")
 _KEY_VALUE = re.compile(r"(.+?)(?<!\\)=(.*)", re.DOTALL)
 _ESCAPE = re.compile(r"\\(?:U[0-9A-Fa-f]{8}|u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2}|N\{[^}]+\}|[\\'\"abfnrtv])")
@@ -155,7 +156,7 @@ def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> Source
 
     plain = str(text)
     result = SourceMap((), origin)
-    if raw_options is not None and "=" not in plain and not _SPECIAL.search(plain):  # most command lines
+    if raw_options is not None and not _NEEDS_SPLITTING.search(plain):  # most command lines
         if plain.strip():
             result["_raw_params"] = text if trusted else plain
             if origin:
@@ -234,35 +235,42 @@ def _close_quote(line: str, quote_offset: int) -> str:
 def _raw_word(word: str) -> str:
     r"""Return the text that a word contributes to `_raw_params`.
 
-    That is normally the word itself. But if all its `=` signs are escaped, its escapes are decoded: `a\=b` becomes
-    `a=b`.
+    That is normally the word itself. But if each of its `=` signs is escaped or comes first, its escapes are decoded:
+    `a\=b` becomes `a=b`.
     """
     decoded = decode_escapes(word)
-    return decoded.replace("\\=", "=") if "\\=" in decoded and not _KEY_VALUE.fullmatch(decoded) else word
+    return decoded.replace("\\=", "=") if "=" in decoded and not _KEY_VALUE.fullmatch(decoded) else word
 
 
 def _join_raw_params(text: str, words: list[tuple[int, int]], raw_spans: list[tuple[int, int]]) -> str:
-    """Join the words that are not options, keeping the original white space where possible.
+    """Join the words that are not options, with the white space that follows each.
 
     `words` holds the spans of all words in `text`, and `raw_spans` the spans of those to join.
     """
-    before, after = text[: raw_spans[0][0]], text[raw_spans[-1][1] :]
-    pieces = [before if raw_spans[0] == words[0] and "\\" not in before else ""]
-    last = raw_spans[0][0]
-    for start, end in raw_spans:
-        pieces += [_gap(text[last:start]), _raw_word(text[start:end])]
-        last = end
-    pieces.append(after if raw_spans[-1] == words[-1] and "\\" not in after else "")
+    raw, ends = set(raw_spans), [*(start for start, _ in words[1:]), len(text)]
+    pieces = [_white_space(f"\n{text[: words[0][0]]}", is_last=False)[1:]]
+    for (start, end), gap_end in zip(words, ends, strict=True):
+        gap = _white_space(text[end:gap_end], is_last=gap_end == len(text))
+        if (start, end) in raw:
+            if pieces[-1] and not pieces[-1].endswith("\n"):
+                pieces.append(" ")
+            pieces.append(_raw_word(text[start:end]) + gap)
+        elif "\n" in gap and (start, end) < raw_spans[-1] and pieces[-1] and not pieces[-1].endswith("\n"):
+            pieces.append("\n")  # ansible-core joins the two lines
     return "".join(pieces)
 
 
-def _gap(text: str) -> str:
-    """Return the separator to put between two words of `_raw_params`, given the `text` that was between them.
+def _white_space(gap: str, *, is_last: bool) -> str:
+    """Return what is kept of the `gap` after a word, apart from the one space that separates words on a line.
 
-    White space is kept. Options and line continuations are replaced with white space.
+    So a line that is indented by a single space loses it. A lone backslash joins its line to the next.
     """
-    if not text or text.isspace():
-        return text
-    if "\n" in text.replace("\\\n", ""):
-        return "\n"
-    return " " if text.replace("\\", "").strip() else text.rpartition("\\")[2][1:] or " "
+    lines = gap.split("\n")
+    kept: list[str] = []
+    for number, line in enumerate(lines, 1):
+        has_next_line = number < len(lines)
+        following_word = "" if has_next_line or is_last else "x"
+        kept.append(" " * f"{line}{following_word}".split(" ")[1:].count(""))
+        if has_next_line and "\\" not in line:
+            kept.append("\n")
+    return "".join(kept)
