@@ -179,3 +179,21 @@ def test_unique_does_not_compare_mappings_by_attribute_or_without_case(options: 
 
 def test_a_salt_may_be_a_number() -> None:
     assert vault(SimpleNamespace(), "x", "pw", salt=7) == vault(SimpleNamespace(), "x", "pw", salt="7")
+
+
+@pytest.mark.parametrize(
+    ("function", "first", "second", "expected"),
+    [
+        (union, [443, 80], [22], [80, 443, 22]),
+        (union, [8, 1.5, True, None], [16, 0], [None, 1.5, True, 16, 0, 8]),
+        (intersect, [443, 80, "x"], [80, 443], [80, 443]),
+        (difference, [443, 80, 22], ["x"], [80, 443, 22]),
+        (symmetric_difference, [5, 3, 9], [64, 3], [64, 9, 5]),
+        (union, [443, 80], ["x"], [443, 80, "x"]),
+        (difference, [443, 80], [[1]], [443, 80]),
+    ],
+)
+def test_numbers_have_the_order_of_a_set_and_other_items_their_own(
+    function: Any, first: Any, second: Any, expected: Any
+) -> None:
+    assert function(first, second) == expected

@@ -1,8 +1,10 @@
 """Filters that treat lists as sets.
 
-Items keep their original order, whereas ansible-core returns them in hash order.
+ansible-core returns the items in the order of a Python set. For numbers, that order is the same in every run, and so it
+is ours. For texts it is random, so a result with any text has the order of first appearance instead.
 """
 
+from collections import Counter
 from collections.abc import Callable, Mapping
 from typing import Any
 
@@ -13,6 +15,8 @@ from pyplay.language.templating.effects import pure
 from pyplay.language.templating.filters.errors import FilterError
 from pyplay.language.templating.filters.plain import as_list, freeze, short_repr
 
+_MAX_EQUAL_HASHES = 16  # a host could choose numbers with one hash, and a set of those takes quadratic time
+
 
 def _by_key(items: list[Any]) -> dict[Any, Any]:
     """Return the distinct `items` in their original order, keyed by the hashable form that `freeze` returns."""
@@ -20,6 +24,31 @@ def _by_key(items: list[Any]) -> dict[Any, Any]:
     for item in items:
         unique_items.setdefault(freeze(item), item)
     return unique_items
+
+
+def _has_fixed_hash(item: Any) -> bool:
+    if isinstance(item, tuple):
+        return all(map(_has_fixed_hash, item))  # type: ignore[arg-type]
+    return item is None or isinstance(item, (int, float))
+
+
+def _combine(operation: Callable[[Any, Any], set[Any]], first: Any, second: Any) -> list[Any]:
+    """Return the result of a set `operation` on two lists."""
+    operands = _by_key(as_list(first)), _by_key(as_list(second))
+    kept = operation(set(operands[0]), set(operands[1]))
+    distinct = {**operands[1], **operands[0]}
+    items = [distinct[key] for key in operands[0] | operands[1] if key in kept]
+    if not all(map(_has_fixed_hash, items)):
+        return items
+    # A text that is not in the result may still affect its order. A complex number takes its place in the sets.
+    members = {
+        key: item if _has_fixed_hash(item) else complex(0, n) for n, (key, item) in enumerate(distinct.items(), 1)
+    }
+    has_containers = any(isinstance(item, (list, Mapping)) for item in distinct.values())
+    if has_containers or max(Counter(map(hash, members.values())).values(), default=0) > _MAX_EQUAL_HASHES:
+        return items
+    sets = [{item if _has_fixed_hash(item) else members[key] for key, item in each.items()} for each in operands]
+    return list(operation(*sets))
 
 
 @pure
@@ -46,27 +75,25 @@ def unique(environment: Environment, value: Any, case_sensitive: Any = None, att
 @pure
 def union(first: Any, second: Any) -> list[Any]:
     """Return the items of both lists, each once."""
-    return list(_by_key([*as_list(first), *as_list(second)]).values())
+    return _combine(set[Any].__or__, first, second)
 
 
 @pure
 def intersect(first: Any, second: Any) -> list[Any]:
     """Return the items that both lists have, each once."""
-    other = _by_key(as_list(second))
-    return [item for key, item in _by_key(as_list(first)).items() if key in other]
+    return _combine(set[Any].__and__, first, second)
 
 
 @pure
 def difference(first: Any, second: Any) -> list[Any]:
     """Return the items of the first list that are not in the second, each once."""
-    other = _by_key(as_list(second))
-    return [item for key, item in _by_key(as_list(first)).items() if key not in other]
+    return _combine(set[Any].__sub__, first, second)
 
 
 @pure
 def symmetric_difference(first: Any, second: Any) -> list[Any]:
     """Return the items that only one of the lists has, each once."""
-    return [*difference(first, second), *difference(second, first)]
+    return _combine(set[Any].__xor__, first, second)
 
 
 @pure
