@@ -50,9 +50,29 @@ def test_a_bare_loop_is_no_loop(project, text, loop):
     assert (task.action, task.loop) == ("ping", loop)
 
 
-@pytest.mark.parametrize("keyword", ["become", "check_mode", "delegate_to", "no_log"])
-def test_a_keyword_without_a_value_inherits_with_a_warning(project, keyword):
+@pytest.mark.parametrize(
+    ("keyword", "value"),
+    [
+        ("become", False),
+        ("no_log", False),
+        ("become_user", None),
+        ("delegate_to", None),
+        ("notify", ()),
+        ("timeout", 0),
+    ],
+)
+def test_a_keyword_without_a_value_drops_the_inherited_one_with_a_warning(project, keyword, value):
     block = {"block": [{"ping": None, keyword: None}], keyword: "{{ outer }}"}
-    inheriting, _ = project.tasks(json.dumps([block, {"ping": None, keyword: None}]))
-    assert getattr(inheriting, keyword) == "{{ outer }}"
+    inner, _ = project.tasks(json.dumps([block, {"ping": None, keyword: None}]))
+    assert getattr(inner, keyword) == value
     assert [warning.code for warning in project.warnings] == ["empty-keyword"]
+
+
+def test_check_mode_without_a_value_leaves_check_mode_with_a_warning(project):
+    (task,) = project.tasks("- ping:\n  check_mode:")
+    assert (task.check_mode, [warning.code for warning in project.warnings]) == (False, ["empty-keyword"])
+
+
+def test_a_keyword_that_needs_a_value_inherits_it(project):
+    (task,) = project.tasks("- {block: [{ping: , connection: , when: }], connection: local, when: wanted}")
+    assert (task.connection, task.when, list(project.warnings)) == ("local", ("wanted",), [])

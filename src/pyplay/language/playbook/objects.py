@@ -27,6 +27,8 @@ OWN_VARIABLES = (LIFECYCLE_VARIABLE, _DEPENDS_ON, keywords.PARALLEL_VARIABLE)
 _OWN_KEYWORDS = frozenset({"depends_on", "id", "lifecycle", "moved"})  # each is also a variable, `pyplay_NAME`
 _NESTED_TYPES = frozenset({keywords.Takes.TASKS, keywords.Takes.ROLES})
 _SCALAR_TYPES = frozenset({keywords.Takes.TAGS, keywords.Takes.BOOL, keywords.Takes.INT, keywords.Takes.NUMBER})
+_DROPPED = {keywords.Takes.BOOL: False, keywords.Takes.NUMBER: 0, keywords.Takes.TEXTS: ()}  # None for other types
+_NEVER_DROPPED = ("become_method", "connection", "throttle")  # ansible-core fails if they have no value
 KINDS = ("play", "block", "task", "handler", "role")
 
 GROUP_PREFIX = "group/"
@@ -37,8 +39,8 @@ def read_keywords(
 ) -> dict[str, Any]:
     """Return the keywords of the YAML mapping `raw` by name, converted to the form that the model stores.
 
-    Keys without a value and keys that are not keywords of `kind` are ignored. Lists of tasks and roles are returned
-    unparsed. Errors are recorded in `workspace`.
+    A keyword without a value drops what it would inherit, as in ansible-core, and is otherwise ignored. So are keys
+    that are not keywords of `kind`. Lists of tasks and roles are returned unparsed. Errors are recorded in `workspace`.
 
     Templates in tags are rendered with the variables that are available in `context` at parse time. If `tags_later` is
     true, they are left unrendered.
@@ -53,10 +55,12 @@ def read_keywords(
         if row is None:
             continue
         if not row.is_set(value):
-            if row.inherited and not row.adds and context.fields.get(row.field):
-                message = f"'{key}' has no value, so the inherited value applies; ansible-core would drop that value"
-                hint = "delete the line to inherit, or give the keyword a value"
-                workspace.warn("empty-keyword", message, raw.key_origins.get(key), hint=hint)
+            if value is None and row.inherited and not row.adds and key not in _NEVER_DROPPED:
+                values[row.name] = _DROPPED.get(row.takes)
+                if context.fields.get(row.field) or key == "check_mode":
+                    message = f"'{key}' has no value, so it drops the value of the block, play or command line"
+                    hint = "delete the line to inherit, or give the keyword a value"
+                    workspace.warn("empty-keyword", message, raw.key_origins.get(key), hint=hint)
             continue
         if row.takes in _NESTED_TYPES:
             values[row.name] = value
