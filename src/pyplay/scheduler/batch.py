@@ -4,7 +4,7 @@
 end or restore hosts, so that the iterator and the run's `FailedHosts` always agree.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from pyplay.base.source.text import Trusted, may_be_evaluated
@@ -40,6 +40,8 @@ class Batch:
         *,
         size: int | None = None,
         play_hosts: Sequence[str] = (),
+        all_hosts: Sequence[str] = (),
+        match_hosts: Callable[[], list[str]] | None = None,
         vars_files: VarsFiles | None = None,
         forces_handlers: bool = False,
         rollout: Rollout | None = None,
@@ -59,6 +61,10 @@ class Batch:
         self._read_at_version: dict[str, int] = {}  # by host, the inventory's version at its last `extend_snapshot`
         self.rollout = rollout or Rollout()
         self._published_hosts: Sequence[str] | None = None
+        self._all_hosts = tuple(all_hosts or hosts)  # `ansible_play_hosts_all`
+        self._listed_hosts = self.play_hosts  # `ansible_play_hosts`, before any of them leaves
+        self._match_hosts = match_hosts
+        self._added_count = len(context.changes.added_hosts)  # how many of those the variables have taken in
         # Hosts whose failure was not rescued. Some of them may still run an `always` section or handlers.
         self._unrescued: set[str] = set()
         # Hosts to leave out of `ansible_play_hosts`, because they were unreachable or their include was missing.
@@ -238,6 +244,27 @@ class Batch:
         """A number that changes whenever a host leaves or fails. Strategies compare it to detect such changes."""
         return self.context.failed_hosts.count + len(self._unrescued) + len(self._unlisted)
 
+    def publish_added_hosts(self) -> None:
+        """Append the hosts that `add_host` has added or changed to the variables that list the play's hosts.
+
+        They run no task of the play. Source: observed with ansible-core 2.22.
+        """
+        added = self.context.changes.added_hosts[self._added_count :]
+        if added:
+            self._list_hosts([*self._all_hosts, *added])
+
+    def publish_matching_hosts(self) -> None:
+        """Set the variables that list the play's hosts to those that its pattern matches now."""
+        if self._match_hosts is not None:
+            self._list_hosts(self._match_hosts())
+
+    def _list_hosts(self, hosts: Iterable[str]) -> None:
+        self._all_hosts = self._listed_hosts = tuple(dict.fromkeys(hosts))
+        self._published_hosts = None
+        self._added_count = len(self.context.changes.added_hosts)
+        self.context.recorder.write("", "play", {"ansible_play_hosts_all": list(self._all_hosts)})
+        self.publish_hosts()
+
     def publish_hosts(self) -> None:
         """Update the variables `ansible_play_batch` and `ansible_play_hosts` if the remaining hosts have changed.
 
@@ -261,10 +288,10 @@ class Batch:
         `remaining` lists the hosts that are left in this batch. `gone` holds all hosts that failed, ended or are
         unreachable.
         """
-        if not self.play_hosts or self.play_hosts == self.hosts:
+        if not self._listed_hosts or self._listed_hosts == self.hosts:
             return remaining
         staying, in_batch = set(remaining), set(self.hosts)
-        return [host for host in self.play_hosts if host in staying or (host not in in_batch and host not in gone)]
+        return [host for host in self._listed_hosts if host in staying or (host not in in_batch and host not in gone)]
 
 
 def _as_template(condition: Trusted) -> Any:

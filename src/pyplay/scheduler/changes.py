@@ -42,6 +42,8 @@ class InventoryChanges:
     recorder: Recorder
     inventory: Inventory
     applied_changes: list[tuple[str, dict[str, Any]]] = field(default_factory=list[tuple[str, dict[str, Any]]])
+    added_hosts: list[str] = field(default_factory=list[str])  # the host of each `add_host` that made a change
+    count: int = 0  # of all changes and refreshes
     # By host, the outcomes of the loop items that `take_item` has already applied.
     _item_outcomes: dict[str, list[ChangeOutcome]] = field(default_factory=dict[str, list["ChangeOutcome"]])
 
@@ -93,6 +95,8 @@ class InventoryChanges:
         )
         changed = changed or not self._are_members(name, change["groups"])
         self._record_change(name, {"add_host": change})
+        if changed:
+            self.added_hosts.append(name)
         return changed
 
     def add_group(self, host: str, call: Mapping[str, Any]) -> bool:
@@ -130,11 +134,13 @@ class InventoryChanges:
         return all(name in existing_groups and host in existing_groups[name].hosts for name in names)
 
     def _record_change(self, host: str, change: dict[str, Any]) -> None:
+        self.count += 1
         self.applied_changes.append((host, change))
         self.recorder.write(host, "inventory", change)
 
     def refresh(self, inventory: Inventory) -> None:
         """Switch to the reloaded `inventory` and reapply the changes that tasks made."""
+        self.count += 1
         self.recorder.write("", "inventory", {"refresh": inventory})
         for host, change in self.applied_changes:
             self.recorder.write(host, "inventory", change)

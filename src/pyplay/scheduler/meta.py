@@ -72,6 +72,7 @@ def _act(name: str, batch: Batch, task: Task, hosts: Sequence[str]) -> None:
             with inputs.view().live():  # run inventory scripts and plugins again, even while a plan is applied
                 if (inventory := context.reload_inventory()) is not None:
                     context.changes.refresh(inventory)
+                    batch.publish_matching_hosts()
         case "clear_facts":
             context.recorder.write_all(batch.hosts, "reset", {"facts": True})
         case "clear_host_errors":

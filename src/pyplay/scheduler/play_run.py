@@ -86,6 +86,7 @@ class PlayRun:
     context: RunContext
     play: Play
     start_at: StartAt = field(default_factory=StartAt)
+    _pattern: str = ""  # the rendered `hosts`
 
     def run(self) -> PlayOutcome:
         """Run the play in its batches. Raises AuthorError, with a location."""
@@ -139,6 +140,11 @@ class PlayRun:
             check = argspec_task(play, renderer, context.loader, context.read_file)
         present = set(matched)  # the order of a resumed run may name hosts that are gone
         active_hosts: Sequence[str] = ()
+        change_count = context.changes.count
+
+        def match_hosts() -> list[str]:
+            return list(select_names(context.inventory, self._pattern, limit=context.options.limit, on_warning=None))
+
         for places in rollout.batches():
             if not (batch_hosts := [host for host in places if host in present]):
                 continue
@@ -160,10 +166,14 @@ class PlayRun:
                 self._handlers(renderer, handlers),
                 size=len(batch_hosts),
                 play_hosts=hosts,
+                all_hosts=matched,
+                match_hosts=match_hosts,
                 vars_files=files,
                 forces_handlers=forced,
                 rollout=rollout,
             )
+            if context.changes.count != change_count:
+                batch.publish_matching_hosts()  # an earlier batch has changed the inventory
             context.observer.batch_made(batch)
             if not self._run_batch(batch, renderer, check):
                 return False
@@ -202,7 +212,8 @@ class PlayRun:
         context = self.context
         warn = context.reporter.warn if warn_of_unknown else None
         select = partial(select_names, limit=context.options.limit, on_warning=warn)
-        return list(logged(part, select, context.inventory, host_pattern(patterns)))
+        self._pattern = host_pattern(patterns)
+        return list(logged(part, select, context.inventory, self._pattern))
 
     def _prompt(self, renderer: Renderer) -> None:
         """Prompt for the vars_prompt variables that are not set on the command line."""

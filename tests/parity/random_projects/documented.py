@@ -237,9 +237,6 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
     "the order of `union`": _reordered,
     "the role has a later `import_role`": _goes_on_after_end_role,
     "`--skip-tags tagged`": _skips_implicit_tasks,
-    "`ansible_play_hosts` after `add_host`": lambda at: (
-        _reads(at, r"play_hosts(?!\[0\])") and any("'host_name': 'new" in line.message for line in at.earlier)
-    ),
     "an included file is missing, and the failure is rescued": _dropped_after_missing_include,
     "**Arguments of static roles**": lambda at: (
         not at.our_run.banners

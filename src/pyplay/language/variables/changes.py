@@ -22,7 +22,9 @@ def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
     """
     for kind, change in values.items():
         if kind == "add_host":
-            inventory.add_host(change["name"], change.get("groups") or (), change.get("vars"))
+            # As in ansible-core, a new host is a direct member of `all`, and so comes before the hosts of its groups.
+            own_groups = () if change["name"] in inventory.hosts else ("all",)
+            inventory.add_host(change["name"], (*own_groups, *(change.get("groups") or ())), change.get("vars"))
         elif kind == "add_group":
             _add_group(inventory, change)
         elif kind == "host_vars" and (host := inventory.get_host(change["name"])):

@@ -40,7 +40,8 @@ class BaseStrategy(ABC):
         """Run until no host has a task left."""
 
     def publish_departures(self) -> bool:
-        """Update the variables that list the remaining hosts if a host has left or failed. Return whether one has."""
+        """Update the variables that list the remaining hosts. Return whether a host has left or failed."""
+        self.batch.publish_added_hosts()
         if (count := self.batch.departure_count) == self._departure_count:
             return False
         self._departure_count = count

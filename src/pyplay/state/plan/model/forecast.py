@@ -71,6 +71,8 @@ PROVISIONS = "provisions"
 """The machine may have been created. On the controller's forecast, this says so of all machines."""
 REGROUPS = "regroups"
 """Set on the controller's forecast: the inventory may have changed."""
+ADDS_HOSTS = "adds-hosts:"
+"""Set on the controller's forecast, followed by a play's id: `ansible_play_hosts` of that play may have changed."""
 
 _MAX_LINKS, _PATH_MAX = 40, 4096  # Linux's limits; link targets come from hosts, and cannot be trusted
 

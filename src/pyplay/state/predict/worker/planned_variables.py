@@ -13,7 +13,7 @@ from pyplay.base.diagnostics.errors import AuthorError, UndefinedError
 from pyplay.language.templating.scope import Scope
 from pyplay.language.templating.unknowns.value import Unknown, find_causing_unknown
 from pyplay.language.variables.read_watch import watched
-from pyplay.state.plan.model.forecast import GUESSED, NEW_FACTS, OPEN_ENDED, REGROUPS, Effect, Forecast
+from pyplay.state.plan.model.forecast import ADDS_HOSTS, GUESSED, NEW_FACTS, OPEN_ENDED, REGROUPS, Effect, Forecast
 from pyplay.state.plan.model.steps import CONTROLLER
 from pyplay.state.predict.worker.forecast_log import ForecastLog, variables_of
 from pyplay.state.predict.worker.variable_files import VariableFiles
@@ -50,6 +50,9 @@ class PlannedVariables:
         if cause := self._forecasts.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the inventory groups that '{cause}' may change", defined=True)
             run.base = run.base.with_vars({"groups": unknown, "group_names": unknown})
+        if cause := self._forecasts.forecast(CONTROLLER).task_with_mark(f"{ADDS_HOSTS}{run.task.play_id}"):
+            unknown = Unknown(f"the hosts that '{cause}' may add", defined=True)
+            run.base = run.base.with_vars({"ansible_play_hosts": unknown, "ansible_play_hosts_all": unknown})
 
     def _watch_for_guesses(self, run: TaskRun) -> None:
         """Set `guessed_after` as soon as the task reads a guessed variable, or one from a file that may change."""

@@ -20,7 +20,7 @@ from pyplay.language.playbook.model import Task
 from pyplay.language.templating.syntax import is_template
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.state.plan.model import traits
-from pyplay.state.plan.model.forecast import ABSENT, NEW_FACTS, OPEN_ENDED, REGROUPS
+from pyplay.state.plan.model.forecast import ABSENT, ADDS_HOSTS, NEW_FACTS, OPEN_ENDED, REGROUPS
 from pyplay.state.plan.model.read_only_tasks import is_declared
 from pyplay.state.plan.model.steps import CONTROLLER, Step, Undecided, Verdict
 from pyplay.state.plan.model.values import to_stored
@@ -99,6 +99,8 @@ def _tell_later_tasks(
     action = traits_of(draft.item.task.resolved_action)
     if action.changes_inventory:
         draft.effects.mark(CONTROLLER, REGROUPS)
+        if action.name == "add_host":
+            draft.effects.mark(CONTROLLER, f"{ADDS_HOSTS}{draft.item.task.play_id}")
     elif action.gathers_facts or action.is_third_party:  # either may return any fact
         draft.mark_variables(NEW_FACTS)
     if uncertainty.contingent:  # the forecast omits what happens only after a failure, as in `rescue`
