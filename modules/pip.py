@@ -4,6 +4,7 @@ import os
 import re
 import shlex
 import sys
+import tempfile
 
 from pyplay.remote.module_utils import check_mode_predictions
 
@@ -42,7 +43,11 @@ OPTIONS = {
         "executable": {"type": "path", "doc": "The pip to use."},
         "extra_args": {"type": "str", "doc": "Extra options for pip."},
         "editable": {"type": "bool", "default": False, "doc": "Install in editable mode."},
-        "chdir": {"type": "path", "blank_unset": True, "doc": "Directory to run pip in."},
+        "chdir": {
+            "type": "path",
+            "blank_unset": True,
+            "doc": "Directory to run pip in; the default is /tmp, or $TMPDIR.",
+        },
         "umask": {"type": "str", "doc": "umask for new files, as octal digits in quotes."},
         "break_system_packages": {
             "type": "bool",
@@ -94,6 +99,11 @@ def sort_conditions(requirement):
     """Return a requirement with its version conditions in the standard order: `a>1,<3` becomes `a<3,>1`."""
     match = re.match(r"([\w.-]+(?:\[[^\]]*\])?)([<>=!~][<>=!~\w.*+,-]+)$", requirement)
     return match.group(1) + ",".join(sorted(match.group(2).split(","))) if match else requirement
+
+
+def working_directory(args: dict) -> str:
+    """Return the directory in which pip runs, and so looks for relative paths."""
+    return args["chdir"] or tempfile.gettempdir()
 
 
 def without_working_directory(argv):
@@ -168,13 +178,13 @@ class Pip:
         """Store the module."""
         self.module = module
         self.args = module.args
-        self.cwd = module.args["chdir"]
+        self.cwd = working_directory(module.args)
         self.command = None
         self.output = []
         # An old pip ignores a variable that it does not know, but refuses such an option.
         self.environment = {"PIP_DISABLE_PIP_VERSION_CHECK": "1"}
         if self.args["virtualenv"]:  # a build may need the environment's programs
-            directory = os.path.join(os.path.abspath(self.args["virtualenv"]), "bin")
+            directory = os.path.join(self.args["virtualenv"], "bin")
             self.environment["PATH"] = directory + os.pathsep + os.environ.get("PATH", os.defpath)
         if self.args["break_system_packages"]:
             self.environment["PIP_BREAK_SYSTEM_PACKAGES"] = "1"
@@ -195,7 +205,7 @@ class Pip:
             pip_path = path if os.path.isabs(path) else self.module.find_program(path)
             if not pip_path or not os.path.exists(pip_path):
                 self.module.fail("the pip executable %s was not found" % path, lacks=("program", path))
-            self.command = [pip_path]
+            self.command = [os.path.abspath(pip_path)]
             return False
         rc, _, _ = self.module.run_command(without_working_directory([sys.executable, "-m", "pip", "--version"]))
         program = None if rc == 0 else self.module.find_program("pip3") or self.module.find_program("pip")
@@ -214,7 +224,7 @@ class Pip:
             self.module.fail(
                 "virtualenv_python works only with virtualenv: for venv, name the Python in virtualenv_command"
             )
-        argv = [program] + argv[1:]
+        argv = [os.path.abspath(program)] + argv[1:]
         argv += ["--system-site-packages"] if args["virtualenv_site_packages"] else []
         argv += [] if venv else ["-p" + (args["virtualenv_python"] or sys.executable)]
         self.run(argv + [args["virtualenv"]])
@@ -234,7 +244,7 @@ class Pip:
 
     def dry_run(self, argv):
         """Return {name: version} for what the command `argv` would install, or None if pip cannot predict that."""
-        projects = [name for name in self.args["name"] or () if os.path.isdir(os.path.join(self.cwd or "/", name))]
+        projects = [name for name in self.args["name"] or () if os.path.isdir(os.path.join(self.cwd, name))]
         if projects or self.args["editable"] or any(word.startswith(("-q", "--quiet")) for word in argv):
             return None  # a dry run would write into the project's directory, or print nothing
         rc, out, _ = self.call(argv + ["--dry-run", "--no-cache-dir"])
@@ -339,7 +349,7 @@ def run(module):
     if args["state"] == "latest" and args["version"]:
         module.fail("state=latest cannot be combined with version")
     if args["virtualenv"]:  # it is shortened as text, as in ansible-core
-        args["virtualenv"] = os.path.normpath(os.path.join(args["chdir"] or "", args["virtualenv"]))
+        args["virtualenv"] = os.path.abspath(os.path.join(args["chdir"] or "", args["virtualenv"]))
     pip = Pip(module)
     created = pip.find()
     if not names and not args["requirements"]:

@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+import tempfile
 import zipfile
 from pathlib import Path
 from typing import Any
@@ -98,3 +99,8 @@ def test_forcereinstall_in_check_mode(module, tmp_path: Path) -> None:
     pip.symlink_to("/bin/true")  # lists no packages
     result = module("pip", name="a", state="forcereinstall", executable=pip, check=True)
     assert (result["changed"], result["warnings"]) == (False, ["a real run would install the packages"])
+
+
+def test_without_chdir_pip_runs_in_the_temporary_directory(module, tmp_path: Path) -> None:
+    pip = program(tmp_path, "pip", "pwd -P")
+    assert Path(module("pip", name="a", executable=pip)["stdout"].strip()).samefile(tempfile.gettempdir())

@@ -48,7 +48,6 @@ cases:
   - [*recording, {name: setuptools, executable: pip9}, *fakes]
 documented:
   - {row: 'a module fails before it runs a program, or runs another one', case: '^pip: .*(ends with .*[''"])', lines: '\.(cmd|details|key_id|keyfile|rc|std(out|err)(_lines.*)?): '}
-  - {row: '`pip` without `chdir`', case: '^pip: .*(pip9)', leaves: '\./calls:\d:.* \$\w+/project', has: '\./calls: size=\d+', lacks: '\./calls:( size=\d+|\d:.* /tmp)'}
   - {row: 'details of rare', case: '^pip: .*"name": \[\]', lines: '^\w+\.(?!changed)\w+: not there for'}
   - {row: '`pip` in check mode, for a missing extra', case: '^pip: .*"setuptools"', lines: '^check status: changed for ok'}
   - {row: '`pip` with an old virtualenv', case: '^pip: .*--no-site-packages', apart_from: '--no-site-packages |(?<=calls: size=)\d+'}

@@ -50,7 +50,7 @@ class PythonPackages(Survey):
         environment = self._environment()
         targets += [self._package(environment, name, before, after, name not in named) for name in named + dependencies]
         if self.args["requirements"]:
-            path = self.paths.real(os.path.join(self.args["chdir"] or "", self.args["requirements"]))
+            path = self.paths.real(os.path.join(self.code["working_directory"](self.args), self.args["requirements"]))
             targets.append(Target.read("path", path, reads=[tree(os.path.dirname(path)), tree(environment)]))
 
     revise_for_missing = revise
