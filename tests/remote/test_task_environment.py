@@ -25,6 +25,27 @@ def test_it_chooses_the_interpreter(pyplay, interpreter):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("choice", ["${WHICH:-old}", "${WHICH:?}"])
+def test_a_wrapper_sees_all_its_variables(pyplay, choice):
+    root = pyplay.root
+    pyplay.write({"bin/wrapper": f'#!/bin/sh\nSEEN=$WHICH exec "{root}/{choice}" "$@"\n'})
+    (root / "bin/wrapper").chmod(0o755)
+    for name in ("old", "new"):
+        (root / name).symlink_to(sys.executable)
+    tasks = [
+        {"setup": {"gather_subset": ["!all", "!min", "python", "env"]}, "environment": {"WHICH": "new"}},
+        {
+            "assert": {
+                "that": ["ansible_facts.python.executable | basename == 'new'", "ansible_facts.env.SEEN == 'new'"]
+            }
+        },
+    ]
+    pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
+    done = pyplay("site.yml", "-e", json.dumps({"ansible_python_interpreter": f"{root}/bin/wrapper"}))
+    assert done.code == 0, done.out + done.err
+
+
+@pytest.mark.long
 def test_a_locale_that_is_not_installed_is_replaced(pyplay):
     assert output(pyplay, "printf é | wc -m", {"LC_ALL": "xx_XX.UTF-8"}) == "1"
 

@@ -27,6 +27,7 @@ class DestinationResolver:
     Attributes:
         destination: None until it is resolved. The other attributes are set together with it.
         environment: The task's rendered `environment`.
+        interpreter: The interpreter as the variables name it.
         open_files: The modules' limit on open files, or 0 to keep that of the host.
     """
 
@@ -36,6 +37,7 @@ class DestinationResolver:
         self._request, self._context, self._plugins = request, context, plugins
         self.destination: Destination | None = None
         self.environment: dict[str, str] = {}
+        self.interpreter: str | None = None
         self.open_files = 0
         self.connect_timeout: float | None = None  # if set, later resolutions use it in place of the connection's
 
@@ -91,6 +93,7 @@ class DestinationResolver:
         for text in (login.password, login.passphrase, login.private_key, become_password):
             if text and text not in secrets:
                 secrets.add(text)
+        self.interpreter = destination.interpreter
         if environment := environment_of(request.templar, request.task):
             interpreter = under_environment(destination.interpreter, environment)
             if interpreter != destination.interpreter:

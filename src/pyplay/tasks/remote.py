@@ -62,6 +62,7 @@ lazy from pyplay.tasks.file_watch import FileWatch
 lazy from pyplay.tasks.hosts.access import HostAccess
 lazy from pyplay.tasks.hosts.connection_options import Destination, OptionReader
 lazy from pyplay.tasks.kept_files import keep_files
+lazy from pyplay.tasks.launchers import runner_under
 lazy from pyplay.tasks.live_output import HOST_SIDE, LiveOutput
 lazy from pyplay.tasks.raw_commands import RawCommand, named_shell
 lazy from pyplay.transport.connection.shells import exports, with_arguments
@@ -172,7 +173,7 @@ class TaskRemote:
         gate = self._request.gate
         async with self._login_for_call(destination) as effect:
             gate.before_call(module, destination, args)
-            runner = await self._runner(destination)
+            runner, environment = await self._runner_and_environment(destination)
             gate.check_connection(destination, runner.connection)
             await self._close_blocking_runners(module.name, args, destination)
             internal = internal_arguments(module.name, self._request, self._context, destination, check_mode=check_mode)
@@ -202,6 +203,7 @@ class TaskRemote:
                 runner,
                 module,
                 module_args,
+                environment=environment,
                 blobs=blobs,
                 sink=sink,
                 on_line=live.take_message if live else None,
@@ -229,10 +231,10 @@ class TaskRemote:
     def prepare(self, runner: RunnerClient, module: BuiltModule, args: ModuleOptions, **options: Any) -> ModuleCall:
         """Return `runner.prepare(...)` with the options that all calls of this task have."""
         start = self.destination.start
+        options.setdefault("environment", self._resolver.environment)
         return runner.prepare(
             module,
             args,
-            environment=self._resolver.environment,
             terminal=start.use_tty and not start.pipelining,
             quota=self.quota,
             changes=self._context.changes.get(self._request.target, 0),
@@ -310,6 +312,13 @@ class TaskRemote:
         if self._context.early_answers is not None:
             self._context.early_answers.disturb()
         return CoreRemote(self._request, self._context, self._access, self._resolver)
+
+    async def _runner_and_environment(self, destination: Destination) -> tuple[RunnerClient, Mapping[str, str]]:
+        """Return the Runner for a module call, and the environment variables to send with it."""
+        resolver = self._resolver
+        if not resolver.environment:
+            return await self._runner(destination), {}
+        return await runner_under(resolver.interpreter, resolver.environment, destination, self._runner, self._access)
 
     async def _runner(self, destination: Destination) -> RunnerClient:
         """Return the Runner. Raises StartOver if its start shows that the task is for ansible-core."""

@@ -115,6 +115,17 @@ def describe_launcher(requested: str | None, started: Interpreter) -> tuple[str,
     return requested.removeprefix("/usr/bin/env "), command_line(probe, "sh")
 
 
+def is_launcher(requested: str, started: Interpreter) -> bool:
+    """Whether the interpreter `requested` is another program than the Python that it has `started`."""
+    program = requested.removeprefix("/usr/bin/env ").removeprefix("~")
+    return not started.path.endswith(program)
+
+
+def launcher_command(requested: str) -> list[str]:
+    """Return the command that runs the interpreter `requested` with the arguments that follow it."""
+    return ["/bin/sh", "-c", _exec_line(requested, '"$@"'), "sh"]
+
+
 def under_environment(interpreter: str | None, environment: Mapping[str, str]) -> str | None:
     """Return `interpreter` as a command line that has those variables of a task which choose its Python."""
     if interpreter is None or is_automatic(interpreter):
