@@ -165,7 +165,7 @@ def write_changes(module, changes, originals):
                 mode=mode if mode is not None or original.data is not None else 0o644
             )
             parents.make_directories(os.path.dirname(path))
-            replacing.replace_content(path, data, wanted, original=original)
+            replacing.replace_content(path, data, wanted, original=original, moved_from=os.path.dirname(path))
 
 
 def update_package_lists(module, changes, lines_by_path):

@@ -40,7 +40,11 @@ OPTIONS = {
         "content": {"type": "str", "hidden": True, "doc": "The content itself, instead of `src`."},
         "dest": {"type": "path", "required": True, "doc": "The destination; a trailing / means a directory."},
         "remote_src": {"type": "bool", "default": False, "doc": "`src` is a file or directory on the host."},
-        "backup": {"type": "bool", "default": False, "doc": "Keep a backup of the file before replacing it."},
+        "backup": {
+            "type": "bool",
+            "default": False,
+            "doc": "Back up a file before replacing it, except in a remote tree.",
+        },
         "force": {
             "type": "bool",
             "default": True,
@@ -61,7 +65,7 @@ OPTIONS = {
         "local_follow": {
             "type": "bool",
             "blank_false": True,
-            "doc": "Follow links in `src`; the default is true, or false with `remote_src`.",
+            "doc": "Follow links in `src`; the default is true. With `remote_src`, links go only into new directories.",
         },
         "checksum": {"type": "str", "doc": "SHA-1 that the content must have."},
         "decrypt": {
@@ -216,9 +220,8 @@ def put_file(module, source, path, wanted, directory=None, if_written=None):
         if directory is None
         else os.path.join(files.descriptor_path(directory, os.path.dirname(path)), _base_name(path))
     )
-    if args["follow"] and os.path.exists(access_path) and (directory is None or os.path.islink(access_path)):
+    if args["follow"] and os.path.exists(access_path) and directory is None:
         access_path = path = os.path.realpath(path)  # a dangling link is replaced instead
-        directory = None
     link, exists, regular = os.path.islink(access_path), os.path.lexists(access_path), os.path.isfile(access_path)
     if os.path.isdir(access_path):
         module.fail("cannot replace the directory %s with a file" % path)
@@ -249,7 +252,9 @@ def put_file(module, source, path, wanted, directory=None, if_written=None):
         if source.path:
             result["md5sum"] = files.md5_or_none(source.path)
         return result
-    if regular and args["backup"]:
+    if regular and args["backup"] and directory is not None:
+        module.warn("backup has no effect on the copy of a remote directory")
+    elif regular and args["backup"]:
         result["backup_file"] = os.path.join(os.path.dirname(path), _base_name(copies.backup(access_path)))
     try:
         changes = _write(module, source, path, wanted, directory)
@@ -317,7 +322,12 @@ def _write(module, source, path, wanted, directory):
     parent, leftovers = os.path.dirname(path), module.notes.setdefault("leftovers", {})
     if parent not in leftovers:
         leftovers[parent] = temporaries.has_leftovers(parent or ".")
-    with replacing.Replacement(path, wanted, follow=False, directory=directory, tidy=leftovers[parent]) as new:
+    # ansible-core cannot move an upload that belongs to the login user, so it copies that into the directory.
+    is_moved = not (module.args["remote_src"] or module.raw_args.get("_ansible_unprivileged"))
+    moved_from = replacing.REMOTE_TMP if is_moved else parent
+    with replacing.Replacement(
+        path, wanted, follow=False, directory=directory, tidy=leftovers[parent], moved_from=moved_from
+    ) as new:
         try:
             for piece in source.pieces():
                 new.write(piece)
@@ -415,10 +425,10 @@ def copy_tree(module, source, target):
         make_parents(module, target, source_mode if is_new else None)
         if is_new_dest:
             file_attributes.apply(args["dest"], wanted, False, args["dest"])
-    with trees.Tree(target) as tree:
-        copier = TreeCopier(module, source, tree, is_new)
+    with trees.Tree(source) as source_tree, trees.Tree(target) as tree:
+        copier = TreeCopier(module, source_tree, tree, is_new)
         try:
-            changed = copier.copy() or changed
+            changed = copier.copy(source, ".") or changed
         finally:
             copier.finish_directories()
         if wanted.owner or wanted.group:
@@ -442,10 +452,12 @@ class TreeCopier:
 
     Source and target are both accessed through file descriptors of directories. Another user therefore cannot redirect
     the copy by swapping a directory for a link.
+
+    As in ansible-core, a directory that exists is *merged* with its source. There, links count as what they lead to.
     """
 
     def __init__(self, module, source, tree, is_new):
-        """Initialize with the path of the source, the target as `trees.Tree`, and whether that was just made."""
+        """Initialize with the source and the target as `trees.Tree`, and whether the target was just made."""
         self.new_directories = {files.absolute(tree.path)} if is_new else set()  # files keep their times in these
         self.unfinished = []  # (relative path, mode, extended attributes) of new directories
         self.module = module
@@ -470,14 +482,17 @@ class TreeCopier:
             -1 if wanted.group is None else file_attributes.group_id(wanted.group, self.tree.path, False),
         )
 
-    def copy(self):
-        """Copy the entries that differ; return whether there were any."""
+    def copy(self, top: str, relative_top: str, above: tuple = ()) -> bool:
+        """Copy the entries of `top` that differ to `relative_top` in the target; return whether there were any.
+
+        `above` holds the real paths of the directories that have led to `top`.
+        """
         changed = False
-        ancestors_by_path = {self.source: (os.path.realpath(self.source),)}
-        for base, directories, names, source_fd in os.fwalk(self.source, follow_symlinks=self.follow):
+        ancestors_by_path = {top: (*above, os.path.realpath(top))}
+        for base, directories, names, source_fd in os.fwalk(top, follow_symlinks=self.follow):
             directories.sort()
             ancestors = ancestors_by_path.pop(base, None) or (os.path.realpath(base),)
-            relative_path = os.path.relpath(base, self.source)
+            relative_path = os.path.normpath(os.path.join(relative_top, os.path.relpath(base, top)))
             self.tree.strict = os.fstat(source_fd).st_uid not in (0, os.geteuid())
             target_path = files.absolute(os.path.join(self.tree.path, relative_path))
             try:
@@ -496,17 +511,59 @@ class TreeCopier:
                 if target_path in self.new_directories:
                     self.prepare_directory(relative_path, source_fd, target_fd)
                 self.module.notes.setdefault("leftovers", {})[target_path] = temporaries.has_leftovers(target_fd)
-                for name in sorted(names):
-                    changed = self.copy_entry(TreeEntry(base, name, source_fd), target_path, target_fd) or changed
+                is_merged = target_path not in self.new_directories
+                for entry in [TreeEntry(base, name, source_fd) for name in sorted(names)]:
+                    if not (is_merged and self.skips(entry, target_path, target_fd)):
+                        changed = self.copy_entry(entry, target_path, target_fd) or changed
                 for entry in [TreeEntry(base, name, source_fd) for name in directories]:
+                    if is_merged and self.skips(entry, target_path, target_fd):
+                        directories.remove(entry.name)
+                        continue
                     if entry.link_target() is None or (self.follow and self.should_follow(entry.path, ancestors)):
                         ancestors_by_path[entry.path] = (*ancestors, os.path.realpath(entry.path))
                         continue
                     directories.remove(entry.name)  # it may no longer be a directory
-                    changed = self.copy_link(entry, os.path.join(target_path, entry.name), target_fd) or changed
+                    if is_merged and files.lstat(entry.name, target_fd):
+                        changed = self.merge_linked(entry, relative_path, ancestors) or changed
+                    else:
+                        changed = self.copy_link(entry, os.path.join(target_path, entry.name), target_fd) or changed
             finally:
                 os.close(target_fd)
         return changed
+
+    def skips(self, entry: "TreeEntry", target_path: str, target_fd: int) -> bool:
+        """Whether to skip an entry of a merged directory, because it or its counterpart is a link."""
+        old = TreeEntry(target_path, entry.name, target_fd)
+        text, old_text = entry.link_target(), old.link_target()
+        if text is None and old_text is None:
+            return False
+        source_stat, old_stat = entry.followed_stat(), old.followed_stat()
+        if files.lstat(entry.name, target_fd) is None:
+            if source_stat and self.module.args["local_follow"] is not None:
+                return False
+            reason = "its directory exists, and local_follow is not set" if source_stat else "it is a broken link"
+        elif source_stat and old_stat and stat.S_IFMT(source_stat.st_mode) == stat.S_IFMT(old_stat.st_mode):
+            return os.path.samestat(source_stat, old_stat) or entry.has_content_of(old)
+        else:
+            reason = "a link there, or in the source, is broken or leads to another type of file"
+        if text != old_text:
+            self.module.warn("%s is not copied: %s" % (old.path, reason))
+        return True
+
+    def merge_linked(self, link: "TreeEntry", relative_path: str, ancestors: tuple) -> bool:
+        """Merge the directory behind `link` into its namesake in `relative_path`; return whether that changes it."""
+        real = os.path.realpath(link.path)
+        if any((path + "/").startswith(real.rstrip("/") + "/") for path in ancestors):
+            return False
+        followed = self.source.follow(link.path, link.directory)
+        if followed is None:
+            self.module.warn("the link %s is not copied: it is another user's, and leads out of src" % link.path)
+            return False
+        try:
+            top = os.path.join(files.descriptor_path(followed[1], os.path.dirname(real)), os.path.basename(real))
+            return self.copy(top, os.path.join(relative_path, link.name), ancestors)
+        finally:
+            os.close(followed[1])
 
     def should_follow(self, link, ancestors):
         """Whether to copy the directory that `link` points to, instead of the link itself.
@@ -580,16 +637,40 @@ class TreeCopier:
         """Copy a link or regular file into the open directory at `target_path`, and return whether it differed."""
         try:
             mode = os.lstat(entry.name, dir_fd=entry.directory).st_mode
-            is_link = stat.S_ISLNK(mode) and (not self.follow or entry.is_dangling())
+            is_link = stat.S_ISLNK(mode) and not (self.follow and entry.followed_stat())
             source_fd = None if is_link else entry.open(mode, self.follow)
+            if is_link and self.module.args["local_follow"] is None and files.lstat(entry.name, target_fd):
+                source_fd = self.open_linked(entry)
         except FileNotFoundError:  # it was removed during the walk
             return False
         if source_fd is None:
             return is_link and self.copy_link(entry, os.path.join(target_path, entry.name), target_fd)
         try:
-            return self.copy_file(entry, source_fd, target_path, target_fd)
+            return self.copy_behind_link(entry, source_fd, TreeEntry(target_path, entry.name, target_fd))
         finally:
             os.close(source_fd)
+
+    def open_linked(self, link: "TreeEntry") -> "int | None":
+        """Open the regular file behind a link in the source. Return None if it is none, or may not be followed."""
+        followed = self.source.follow(link.path, link.directory)
+        if followed is None:
+            return None
+        real, directory = followed
+        try:
+            return TreeEntry(*os.path.split(real), directory=directory).open(stat.S_IFLNK, False)
+        finally:
+            os.close(directory)
+
+    def copy_behind_link(self, entry: "TreeEntry", source_fd: int, target: "TreeEntry") -> bool:
+        """Like `copy_file`, but a `target` that is a link stands for its file, if it may be followed."""
+        followed = target.link_target() and self.tree.follow(target.path, target.directory)
+        if not followed:
+            return self.copy_file(entry, source_fd, target)
+        real, directory = followed
+        try:
+            return self.copy_file(entry, source_fd, TreeEntry(*os.path.split(real), directory=directory))
+        finally:
+            os.close(directory)
 
     def gets_other_owner(self, old_stat: object) -> bool:
         """Whether the task's owner or group differs from that of the old file, or else of this process."""
@@ -600,18 +681,22 @@ class TreeCopier:
             wanted.group is not None and file_attributes.group_id(wanted.group, path, check) != gid
         )
 
-    def copy_file(self, entry, source_fd, target_path, target_fd):
+    def copy_file(self, entry, source_fd, target):
         """Like `copy_entry`, for an open file. A new or an unchanged one needs no checksums and no result."""
-        module, name = self.module, entry.name
+        module, name, target_path, target_fd = self.module, target.name, target.base, target.directory
         source_stat, old_stat = os.fstat(source_fd), files.lstat(name, target_fd)
         mode, keeps_times = stat.S_IMODE(source_stat.st_mode), target_path in self.new_directories
         if not stat.S_ISREG(source_stat.st_mode):  # it was swapped during the walk
             return False
+        if self.follow and old_stat is None and not keeps_times and entry.link_target():
+            mode = 0o666 & ~modes.current_umask()  # as in ansible-core
+            if mode & 0o044 & ~source_stat.st_mode:
+                module.warn("%s gets the default mode, so more users can read it than its source" % target.path)
         if mode & (stat.S_ISUID | stat.S_ISGID) and self.gets_other_owner(old_stat):
             mode = file_attributes.mode_after_chown(mode)
         if old_stat is None and mode & self.withheld:
             module.warn("mode does not apply to the files copied to %s, so others have more access" % self.tree.path)
-        if old_stat is None and self.new_ids and not module.notes["leftovers"][target_path]:
+        if old_stat is None and self.new_ids and not module.notes["leftovers"].get(target_path):
             times = keeps_times and (source_stat.st_atime_ns, source_stat.st_mtime_ns)
             if copies.create_copy(source_fd, name, target_fd, self.new_ids, mode, times):
                 return True
@@ -624,12 +709,11 @@ class TreeCopier:
         module.note_difference(target_path, name, "content")
         args = dict(module.args, content=None, remote_src=True, src=entry.path, checksum=None)
         source = ContentSource(args, files.descriptor_path(source_fd, entry.path), keeps_times)
-        target = os.path.join(target_path, name)
-        return put_file(module, source, target, self.wanted, target_fd, {"mode": mode})["changed"]
+        return put_file(module, source, target.path, self.wanted, target_fd, {"mode": mode})["changed"]
 
 
 class TreeEntry:
-    """One entry of a source directory. It is accessed through that directory's file descriptor, not by its path."""
+    """One entry of a directory. It is accessed through that directory's file descriptor, not by its path."""
 
     def __init__(self, base, name, directory):
         """Initialize with the directory's path, the entry's name, and the directory's file descriptor."""
@@ -649,13 +733,19 @@ class TreeEntry:
             return None  # opening a device can have side effects
         return os.open(self.name, flags, dir_fd=self.directory)
 
-    def is_dangling(self):
-        """Whether the entry is a link whose target does not exist."""
+    def followed_stat(self) -> "os.stat_result | None":
+        """Return the stat result of what the entry leads to, or None if that does not exist. Raises OSError."""
         try:
-            os.stat(self.name, dir_fd=self.directory)
+            return os.stat(self.name, dir_fd=self.directory)
         except OSError as error:
-            return error.errno in (errno.ENOENT, errno.ENOTDIR, errno.ELOOP)
-        return False
+            if error.errno in (errno.ENOENT, errno.ENOTDIR, errno.ELOOP):
+                return None
+            raise
+
+    def has_content_of(self, other: "TreeEntry") -> bool:
+        """Whether both entries lead to regular files with the same content."""
+        are_regular = os.path.isfile(self.path) and os.path.isfile(other.path)
+        return are_regular and files.checksum(self.path) == files.checksum(other.path)
 
     def link_target(self):
         """Return the link's target, or None if the entry is not a link."""

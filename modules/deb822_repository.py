@@ -144,7 +144,7 @@ def store_key(module, base):
         return path, path, bool(original.apply(path, wanted, module.check_mode))
     if not module.check_mode:
         parents.make_directories(KEYRINGS, 0o755)
-        replacing.replace_content(path, data, wanted, original=original)
+        replacing.replace_content(path, data, wanted, original=original, moved_from=replacing.REMOTE_TMP)
     return path, path, True
 
 
@@ -179,7 +179,9 @@ def run(module):
         changed = True
         if not module.check_mode:
             parents.make_directories(SOURCES, 0o755)
-            replacing.replace_content(path, text.encode("utf-8"), wanted, original=original)
+            replacing.replace_content(
+                path, text.encode("utf-8"), wanted, original=original, moved_from=replacing.REMOTE_TMP
+            )
     else:
         changed = bool(original.apply(path, wanted, module.check_mode)) or changed
     result = {"changed": changed, "repo": text, "dest": path, "key_filename": key}

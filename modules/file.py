@@ -56,6 +56,7 @@ OPTIONS = {
         },
         "_original_basename": {"type": "str", "doc": "The source's name, used if the path is a directory."},
         "_if_new": {"type": "bool", "doc": "Leave the attributes of an existing directory alone."},
+        "_unless_has": {"type": "list", "doc": "`_if_new` is void if the directory has all these relative paths."},
         "_diff_peek": {"type": "bool", "doc": "Only report the file's size and whether it looks binary."},
     },
     "file_options": True,
@@ -282,7 +283,7 @@ def ensure_directory(task, file_stat):
         before, after = dict(task.before), dict(task.after)
         task.set_attributes(task.path)
         task.before, task.after = before, after
-    elif not task.module.args["_if_new"]:
+    elif not keeps_attributes(task.module.args, task.path, os.path.lexists):
         task.set_attributes(task.path)
     set_times(task, task.path)
     if task.module.args["recurse"]:
@@ -291,6 +292,12 @@ def ensure_directory(task, file_stat):
         except OSError as error:
             files.fail(task.path, "cannot change everything below %s: %s" % (task.path, error.strerror or error))
     return task.result()
+
+
+def keeps_attributes(args: dict, path: str, exists: object) -> bool:
+    """Whether the directory `path` keeps its attributes if it is not new. `exists` tests a path."""
+    names = args["_unless_has"]
+    return bool(args["_if_new"]) and not (names and all(exists(os.path.join(path, name)) for name in names))
 
 
 def _check_parents(task):

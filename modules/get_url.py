@@ -276,7 +276,12 @@ def store(module, result, response, dest, expected):
     parent_exists = os.path.isdir(os.path.dirname(dest) or ".")
     discards_content = module.check_mode or not parent_exists
     wanted = file_attributes.WantedAttributes.from_args(args)
-    how = {"wanted": wanted, "follow": False, "like_linked": True}
+    how = {
+        "wanted": wanted,
+        "follow": False,
+        "like_linked": True,
+        "moved_from": args["tmp_dest"] or replacing.REMOTE_TMP,
+    }
     with ChecksumSink() if discards_content else replacing.Replacement(download_path, **how) as new:
         try:
             for block in urls.blocks(urls.body(response, args["decompress"])):

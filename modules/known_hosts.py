@@ -136,7 +136,13 @@ def run(module):
     after = "".join(line + "\n" for line in new)
     if changed and not module.check_mode:
         parents.make_directories(os.path.dirname(path), 0o700)
-        replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
+        replacing.replace_content(
+            path,
+            after.encode("utf-8", "surrogateescape"),
+            original=original,
+            follow=False,  # as in ansible-core
+            moved_from=os.path.dirname(path),
+        )
     result = {"changed": changed, "name": args["name"], "key": args["key"], "path": path, "state": args["state"]}
     result["hash_host"] = args["hash_host"]
     if "host" in module.raw_args:

@@ -166,7 +166,12 @@ def run(module):
         if args["sysctl_set"] and value is not None and (kernel_changed or current is None):
             run_sysctl(module, "setting %s failed:" % name, "-w", "%s=%s" % (name, value))
         if file_changed:
-            replacing.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
+            replacing.replace_content(
+                path,
+                after.encode("utf-8", "surrogateescape"),
+                original=original,
+                moved_from=os.path.dirname(original.target),
+            )
         if (file_changed or kernel_changed) and args["reload"]:
             run_sysctl(module, phrases.RELOAD_FAILED, "-p", path, changed=file_changed)
     result = {"changed": file_changed or kernel_changed}

@@ -189,7 +189,7 @@ def store(module, data, rest, response, status):
 def store_blocks(path, blocks, wanted):
     """Write `blocks` to `path` unless it already has that content, and return whether it was written."""
     digest = hashlib.sha256()
-    with replacing.Replacement(path, wanted, follow=False, like_linked=True) as new:
+    with replacing.Replacement(path, wanted, follow=False, like_linked=True, moved_from=replacing.REMOTE_TMP) as new:
         for block in blocks:
             digest.update(block)
             try:

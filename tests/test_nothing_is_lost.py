@@ -150,7 +150,8 @@ PLACES = [
     Place("a call's programs, downloads, probes and locks", SCRATCH,
           "remote/watchdog.py remote/module_utils/scratch.py remote/async_job.py remote/child.py remote/module_utils/directories.py "
           "remote/module_utils/urls.py remote/module_utils/edit_lock.py remote/keep_files.py remote/module_utils/module.py "
-          "remote/ansible/module_utils/common/respawn.py remote/module_utils/validation.py modules/git.py modules/user.py"),
+          "remote/ansible/module_utils/common/respawn.py remote/module_utils/validation.py modules/git.py modules/user.py "
+          "remote/module_utils/xattrs.py"),
     Place("the checkout of a pull, under --purge", NAMED, "commands/pull/flow.py", "test_purge_removes_only_a_checkout"),
     Place("the note that a pull could not update", OURS, "commands/pull/flow.py",
           "test_the_status_shows_a_pull_that_cannot_update_until_it_can"),

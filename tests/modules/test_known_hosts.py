@@ -29,3 +29,16 @@ def test_which_known_host_is_meant(module: RunModule, tmp_path: Path, key: str, 
 
 def test_known_hosts_returns_the_alias(module: RunModule, tmp_path: Path) -> None:
     assert module("known_hosts", host="a", state="absent", path=tmp_path / "t")["host"] == "a"
+
+
+@pytest.mark.parametrize(
+    "options", [{"state": "absent"}, {"state": "absent", "key": "a ssh-rsa AAAA"}, {"key": "a ssh-rsa BBBB"}]
+)
+def test_a_link_is_replaced_and_its_target_left_alone(
+    module: RunModule, tmp_path: Path, options: dict[str, str]
+) -> None:
+    shared, own = tmp_path / "shared", tmp_path / "own"
+    shared.write_text("a ssh-rsa AAAA\n")
+    own.symlink_to(shared)
+    assert module("known_hosts", name="a", path=own, **options)["changed"]
+    assert (own.is_symlink(), "AAAA" in own.read_text(), shared.read_text()) == (False, False, "a ssh-rsa AAAA\n")

@@ -116,13 +116,21 @@ def test_capabilities_stay_until_the_owner_changes(module: RunModule, tmp_path: 
 
 
 @pytest.mark.needs("setfacl")
-def test_a_default_acl_reaches_only_new_files_of_its_own_directory(module: RunModule, tmp_path: Path) -> None:
+def test_a_default_acl_reaches_the_files_that_ansible_core_makes_in_its_directory(
+    module: RunModule, tmp_path: Path
+) -> None:
     sh("mkdir -p t/d s/d; echo a | tee t/old s/d/f; tar cf x -C s d/f; setfacl -dm u:1:rw t", tmp_path)
-    backup = module("copy", content="b", dest=tmp_path / "t/old", backup=True)["backup_file"]
-    module("copy", content="b", dest=tmp_path / "t/new")
+    top, here = tmp_path / "t", {"_ansible_remote_tmp": tmp_path}
+    backup = module("copy", content="b", dest=top / "old", backup=True, **here)["backup_file"]
+    module("copy", content="b", dest=top / "new", **here)
+    module("lineinfile", line="b", path=top / "line", create=True, **here)
+    module("copy", content="b", dest=top / "unprivileged", _ansible_unprivileged=True, **here)
+    module("copy", src=top / "new", dest=top / "remote", remote_src=True, **here)
+    module("yum_repository", name="a", description="a", baseurl="file:///a", reposdir=top, **here)
     unpack(module, tmp_path)
-    paths = [tmp_path / "t/new", tmp_path / "t/old", backup, tmp_path / "t/d/f"]
-    assert [ACL in os.listxattr(path) for path in paths] == [True, False, False, False]
+    with_acl = {path for path in top.rglob("*") if path.is_file() and ACL in os.listxattr(path)}
+    assert with_acl == {Path(backup), top / "unprivileged", top / "remote", top / "a.repo"}
+    assert (top / "a.repo").stat().st_mode & 0o060 == 0o060
 
 
 def test_what_cannot_be_read_can_be_written(load) -> None:

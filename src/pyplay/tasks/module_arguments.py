@@ -34,7 +34,8 @@ def internal_arguments(
     module: str, request: RemoteRequest, context: TaskContext, destination: Destination, *, check_mode: bool | None
 ) -> dict[str, Any]:
     """Return the `_ansible_*` arguments that every module gets. Third-party modules expect all of them."""
-    settings, start = context.settings, destination.start
+    settings, start, become = context.settings, destination.start, destination.become
+    is_unprivileged = become is not None and become.user not in ("root", destination.connection.user)
     return {
         "_ansible_check_mode": request.check_mode if check_mode is None else check_mode,
         "_ansible_diff": request.diff,
@@ -54,6 +55,7 @@ def internal_arguments(
         "_ansible_tmpdir": None,
         "_ansible_remote_tmp": start.remote_tmp,
         **({"_ansible_system_tmpdirs": start.system_tmpdirs} if start.system_tmpdirs != _USUAL_TMPDIRS else {}),
+        **({"_ansible_unprivileged": True} if is_unprivileged else {}),
     }
 
 

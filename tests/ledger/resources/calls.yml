@@ -149,6 +149,10 @@ known host:
   known_hosts: {path: $D/k, name: web, key: web ssh-ed25519 AAAA, hash_host: true}
   expect: [create path $D/k, "create known_host $D/k#web ssh-ed25519"]
   synonyms: [{name: WEB, hash_host: false}]
+known host behind a link:
+  setup: echo web ssh-ed25519 AAAA >shared; rm -f k; ln -s shared k
+  known_hosts: {path: $D/k, name: web, state: absent}
+  expect: [update path $D/k, "remove known_host $D/k#web"]
 cron file:
   cron: {name: a, job: "true", cron_file: $D/c, user: root}
   expect: [create path $D/c, "create cron $D/c#job:a"]

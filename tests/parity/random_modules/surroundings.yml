@@ -135,9 +135,8 @@ documented:  # as in documented.yml, for cases with surroundings only
   - {row: "a user who is not root sets an `owner`", case: '"nobody"\} ends with .*(ch(own|grp) failed|Cannot change (group )?ownership)', unchanged: true, lines: '^(first|again)\.(?!changed:)'}
   - {row: "a file cannot be written", case: '"target".* and fails$', lines: '^(first|again)\.(diff: \[\] for|[\w-]+: not there for)'}
   - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*"target"', has: '\./\w+: (user|trusted|security|system)\.[\w=]+'}
-  - {row: "a directory has a default ACL", case: 'setfacl -dm', has: '\./[\w/]+: system\.posix_acl_access=\w+', lacks: '\./[\w/]+: system\.posix_acl_access=\w+'}
   - {row: "a user who is not root replaces a file", case: '^(?!file|unarchive|acl).*"nobody"\} ends with', has: '\./\w+: f \d+ nobody:\w+ links=1 time=now |\./[\w/]+: system\.posix_acl_access=\w+', lacks: '\./\w+: f (600|654|711) nobody:\w+ links=1 time=now ', lines: '\.mode: .* for .0(600|654|711).$'}
-  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*ln -s moved', leaves: '\./t: l .* moved', has: '\./moved: (f .*|size=\d+)', lacks: '\./(t|t\.old|moved):.*', lines: '\.(mode|size|state|uid|gid|owner|group): '}
+  - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: (?!.*"key").*absent.*ln -s moved', has: '\./t: f .*', lacks: '\./(t: f .*|t\.old:.*)', lines: '\.(mode|uid|gid|owner|group): '}
   - {row: "in check mode, `dest` cannot be written", case: 'ends with \[.(Destination .* not writable|.*Cannot change (group )?ownership)', lines: '^check status: changed for failed'}
   - {row: "the `*.orig` file of `patch`", case: '^patch: .*"target"', has: '\./(f\.orig|f\.~1~|twin): f .*', lacks: '\./(f\.orig|f\.~1~|twin): f .*'}
   - {row: "`unarchive` leaves a directory", case: '^unarchive: (?=.*(keep_newer|zip|g\+s|chmod 2777|setfacl -dm)).*"target"', lines: '^again status: ok for changed'}
@@ -151,7 +150,6 @@ documented:  # as in documented.yml, for cases with surroundings only
   - {row: "`unarchive` of a tar with a directory where `dest` has a file", case: '^unarchive: .*echo file > t/d"', leaves: '\./t/d: directory 755 root:root', has: '\./t/d/[abl]: .*|1585839246 307200 \./t/d/[ab]', lacks: '\./t/d:.*', lines: 'status: changed for ok'}
   - {row: "a file is replaced on another file system", case: 'mount [^"]*\$D.*setfacl -dm', has: '\./\w+: (user|trusted|security|system)\.[\w=]+', lacks: '\./[\w/]+: system\.posix_acl_access=\w+'}
   - {row: "a name of more than 235 bytes", case: 'not writable by the current user.*File name too long', has: '\./(t|real|moved):.*', lacks: '\./(t|real|moved):.*', lines: 'status: (ok|changed) for failed'}
-  - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup": (true|"yes")).*/tree.*"target"', has: '\./t/(\w+MADE:|l: l ).*', lines: '^again status: ok for changed'}
   - {row: "`known_hosts` with `state: absent`", case: '^known_hosts: .*absent.*chmod g\+s', has: '\./t: f 26\d\d .*', lacks: '\./t: f 6\d\d .*', lines: '\.mode: .026'}
   - {row: "only some hunks", case: '^patch: .*"backup".*"target".* and fails$', unchanged: true}
   - {row: "`acl` when setfacl fails", case: '^acl: .*remount,bind,ro', lines: 'status: failed for changed .*Read-only'}

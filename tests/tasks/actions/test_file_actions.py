@@ -119,6 +119,20 @@ def test_existing_directories_with_files_keep_their_mode(
     assert modes == [0o755, 0o755, 0o711, 0o711]
 
 
+def test_without_force_a_subdirectory_that_has_all_files_gets_its_mode(
+    bench: Bench, tmp_path: Path, there: Path
+) -> None:
+    for top in (tmp_path / "tree", there / "tree"):
+        for name in ("", "complete", "partial"):
+            (top / name).mkdir()
+            (top / name).chmod(0o755)
+            (top / name / "a").touch()
+    (tmp_path / "tree/partial/b").touch()
+    assert bench.run(f"copy: {{src: tree, dest: {there}, force: false, directory_mode: '0711'}}").changed
+    modes = [stat.S_IMODE((there / "tree" / name).stat().st_mode) for name in ("", "complete", "partial")]
+    assert modes == [0o755, 0o711, 0o755]
+
+
 @pytest.mark.parametrize("src", ["tree", "tree/"])
 def test_copying_an_empty_directory_does_nothing(bench: Bench, tmp_path: Path, there: Path, src: str) -> None:
     (tmp_path / "tree").mkdir()

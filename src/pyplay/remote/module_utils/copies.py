@@ -30,14 +30,15 @@ def _make_backup(path: str) -> str:
     while os.path.lexists("%s.%d.%s~" % (path, number, now)):  # this process made another backup in the same second
         number += 1
     copy = "%s.%d.%s~" % (path, number, now)
-    copy_with_attributes(path, copy, os.path.basename(path))
+    copy_with_attributes(path, copy, os.path.basename(path), os.path.dirname(path))
     return copy
 
 
-def copy_with_attributes(source: str, target: str, temporary_base: str = "") -> None:
+def copy_with_attributes(source: str, target: str, temporary_base: str = "", moved_from: "str | None" = None) -> None:
     """Copy a file with its owner, mode, times and extended attributes. Raises OSError or ModuleFailed.
 
-    A symlink at `source` is followed, and a symlink at `target` is replaced. For `temporary_base`, see `Replacement`.
+    A symlink at `source` is followed, and a symlink at `target` is replaced. For the other arguments, see
+    `Replacement`.
     """
     real = source
     try:
@@ -49,7 +50,7 @@ def copy_with_attributes(source: str, target: str, temporary_base: str = "") -> 
         handle = os.open(real, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
     with open(handle, "rb", buffering=0) as old:
         file_stat = os.fstat(old.fileno())
-        with Replacement(target, follow=False, temporary_base=temporary_base) as new:
+        with Replacement(target, follow=False, temporary_base=temporary_base, moved_from=moved_from) as new:
             replacing.copy_stream(old, new)
             new.commit_as(files.descriptor_path(old.fileno(), real), file_stat)
 

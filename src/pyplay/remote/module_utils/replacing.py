@@ -13,6 +13,7 @@ TYPE_CHECKING = False  # `typing` is slow to import
 if TYPE_CHECKING:
     from typing import Any
 
+REMOTE_TMP = "\0remote_tmp"  # see `moved_from` of `Replacement`
 _CANNOT_RENAME = (errno.EACCES, errno.EPERM, errno.EROFS, errno.EBUSY, errno.EXDEV, errno.ETXTBSY)
 
 
@@ -92,6 +93,7 @@ class Replacement:
         temporary_base: str = "",
         tidy: bool = True,
         like_linked: bool = False,
+        moved_from: "str | None" = None,
     ) -> None:
         """Create the temporary file. Raises ModuleFailed if the directory is not writable.
 
@@ -105,11 +107,18 @@ class Replacement:
                 this process is killed, the next replacement of the file with that name removes the leftover.
             tidy: If false, leftovers are not searched for, because `has_leftovers` has found none.
             like_linked: If a symlink is replaced, the attributes start as those of the file that it points to.
+            moved_from: The directory in which ansible-core writes the file before it moves it, or `REMOTE_TMP`. That
+                decides whether a file without an ACL gets the default ACL of its directory. None stands for writing
+                in place, where only a new file gets it, and then takes its mode from it.
         """
+        self.moved_from = moved_from
         self.tidy = tidy
         self.like_linked = like_linked
         self.path = path
         self.original = original
+        self.replaces_link = original is not None and original.is_link and not follow and directory is None
+        if self.replaces_link:  # `original` then supplies only the attributes
+            original = None
         self.given_directory_fd = (
             original.directory_fd if original is not None else -1 if directory is None else directory
         )
@@ -136,6 +145,10 @@ class Replacement:
                 files.fail(path, "cannot write to the directory %s: %s" % (parent, error.strerror or error))
             self.in_target_directory = False
             self._open(scratch.directory(), prefix)  # `commit` will copy the content from there
+        if moved_from is not None and xattrs.has_acl(self.fd):
+            first_directory = scratch.directory() if moved_from == REMOTE_TMP else moved_from or "."
+            if xattrs.arrives_without_acl(first_directory, self.directory_fd):
+                xattrs.drop_inherited_acls(self.fd)
 
     def _open(self, directory: str, prefix: str) -> None:
         self._close_directory()
@@ -257,10 +270,11 @@ class Replacement:
         override them. No intermediate state exposes the new content to other users.
         """
         if self.original is not None and self.original.data is not None:
-            original_fd = self.original.fd
-            self._set_attributes(
-                files.descriptor_path(original_fd, self.target), os.fstat(original_fd), initial_mode, changes
-            )
+            original_fd, original_stat = self.original.fd, os.fstat(self.original.fd)
+            if self.replaces_link and initial_mode is None:  # no privileges, as in `_set_attributes_of_linked`
+                initial_mode = original_stat.st_mode & 0o777
+            source = files.descriptor_path(original_fd, self.target)
+            self._set_attributes(source, original_stat, initial_mode, changes, capable=not self.replaces_link)
             return
         try:
             with (
@@ -278,6 +292,8 @@ class Replacement:
             pass
         temporary_stat = os.fstat(self.fd)
         mode = 0o666 & ~current_umask() if initial_mode is None else initial_mode
+        if initial_mode is None and self.moved_from is None and xattrs.has_acl(self.fd):
+            mode = xattrs.inherited_mode(files.descriptor_path(self.directory_fd, os.path.dirname(self.temporary)))
         group = temporary_stat.st_gid if gid is None else gid
         if labels.selinux_enabled():
             self._label_new_file()
@@ -347,10 +363,10 @@ class Replacement:
         values = xattrs.read_xattrs(source, label=True)
         if not capable:
             values.pop(xattrs.CAPABILITY, None)
-        if self.keeps_xattrs:
-            xattrs.drop_inherited_acls(self.fd)
-        else:
+        if not self.keeps_xattrs:
             values = {name: value for name, value in values.items() if name == labels.XATTR}
+        elif self.moved_from is None:
+            xattrs.drop_inherited_acls(self.fd)
         xattrs.write_xattrs(self.fd, values, mode)
 
     @staticmethod
@@ -448,12 +464,14 @@ def replace_content(
     validate: "Any" = None,
     original: "Original | None" = None,
     follow: bool = True,
+    moved_from: "str | None" = None,
 ) -> Changes:
     """Replace a file's whole content by `data` atomically; return the attribute changes. Raises ModuleFailed.
 
     `original` is the file that `data` is derived from, if any. If `follow` is false, a link at `path` is replaced.
+    For `moved_from`, see `Replacement`.
     """
-    with Replacement(path, wanted, follow, original, like_linked=True) as new:
+    with Replacement(path, wanted, follow, original, like_linked=True, moved_from=moved_from) as new:
         try:
             new.write(data)
         except OSError as error:

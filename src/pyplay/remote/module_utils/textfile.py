@@ -50,7 +50,13 @@ def finish(
             result[backup] = copies.backup(path)
         _make_directory_of(module, path)
         attributes = replacing.replace_content(
-            path, after, wanted, args["validate"], None if replaces_link else original, not replaces_link
+            path,
+            after,
+            wanted,
+            args["validate"],
+            None if replaces_link else original,
+            not replaces_link,
+            replacing.REMOTE_TMP,
         )
     elif before is None:
         file_stat = os.stat_result((_new_mode(), 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))

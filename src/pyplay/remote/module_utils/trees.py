@@ -115,6 +115,18 @@ class Tree:
             for fd in open_directories:
                 os.close(fd)
 
+    def follow(self, link: str, directory_fd: int) -> object:
+        """Return the real path behind `link`, and a new file descriptor of that path's directory. Raises OSError.
+
+        `directory_fd` is the directory of the link. Returns None if another user may have led it out of the tree.
+        """
+        real = os.path.realpath(link)
+        inside = self.inside(os.path.dirname(real))
+        if inside is not None:
+            return real, self.enter(inside)
+        owners = {os.fstat(directory_fd).st_uid, os.lstat(os.path.basename(link), dir_fd=directory_fd).st_uid}
+        return (real, files.open_directory(os.path.dirname(real))) if owners <= {0, os.geteuid()} else None
+
     def inside(self, path: str) -> object:
         """Convert an absolute path to a path relative to the tree.
 

@@ -1,11 +1,13 @@
 """Carry extended attributes, among them ACLs, from one file to another."""
 
+import errno
 import os
 
 from pyplay.remote.module_utils import labels
 
 CAPABILITY = "security.capability"
 _ACL = "system.posix_acl_access"
+_DEFAULT_ACL = "system.posix_acl_default"
 _OF_THE_CONTENT = ("security.ima", "security.evm")  # signatures, which would be wrong on another file
 
 
@@ -33,6 +35,32 @@ def drop_inherited_acls(path: "str | int") -> None:
     for name in _names(path):
         if name.startswith("system.posix_acl"):
             os.removexattr(path, name)
+
+
+def has_acl(path: "str | int") -> bool:
+    """Whether a path or an open file has an ACL."""
+    return _ACL in _names(path)
+
+
+def inherited_mode(directory: str) -> int:
+    """Return the mode that the default ACL of `directory` gives a new file, in place of the umask. Raises OSError."""
+    acl = os.getxattr(directory, _DEFAULT_ACL)
+    bits = {acl[start]: acl[start + 2] for start in range(4, len(acl), 8)}  # by tag; see `_acl_with_mode`
+    return (bits[1] << 6 | bits.get(0x10, bits[4]) << 3 | bits[0x20]) & 0o666
+
+
+def arrives_without_acl(directory: str, target_fd: int) -> bool:
+    """Whether a file that is made in `directory`, and then moved to the open directory `target_fd`, has no ACL.
+
+    It has one if `directory` has a default ACL, or if the move is a copy to another mount.
+    """
+    missing = os.urandom(12).hex()
+    try:  # Linux compares the mounts before it looks for the file
+        os.rename(os.path.join(directory, missing), missing, dst_dir_fd=target_fd)
+    except OSError as error:
+        if error.errno == errno.EXDEV:
+            return False
+    return _DEFAULT_ACL not in _names(directory)
 
 
 def write_xattrs(target: "str | int", values: dict, mode: int) -> None:

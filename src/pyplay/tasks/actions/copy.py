@@ -5,7 +5,7 @@ import json
 import os
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, Sequence
-from functools import partial
+from functools import cached_property, partial
 from itertools import islice
 from typing import Any
 
@@ -302,7 +302,18 @@ class _TreeCopy:
             args["mode"] = mode
         if entry.relative_path in self._parents and args.keys() - {"unsafe_writes"}:
             args["_if_new"] = True  # as in ansible-core, which makes such a directory only on the way to a file
+            if entry.relative_path and not boolean(self._call.args, "force", default=True):
+                args["_unless_has"] = self._files_below[entry.relative_path]  # it skips the way to an existing file
         return {**args, "path": self._remote_path(entry), "state": "directory"}
+
+    @cached_property
+    def _files_below(self) -> dict[str, list[str]]:
+        """For each subdirectory, the paths of all files below it, relative to it."""
+        files: dict[str, list[str]] = {}
+        for _, path in self._files:
+            for parent in _parents([path]):
+                files.setdefault(parent, []).append(path.removeprefix(f"{parent}/"))
+        return files
 
     def _directory_mode(self, entry: LocalPath) -> Any:
         mode = self._call.args.get("directory_mode")

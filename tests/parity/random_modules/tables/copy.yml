@@ -19,7 +19,7 @@ forms:
     always: {src: [$F/tree, $F/tree/, $F/tree/, $F/tree/sub, $F/empty, $F/empty/], dest: [$D/t, $D/t/], remote_src: [false, false, true]}
     options: {validate: []}
 documented:
-  - {row: "links in a `copy` of a remote directory", case: '^copy: .*"remote_src": true.*outer', has: '\./t/(ld: l .* \.\./outer|lf: l .* f|lf: f 750 daemon:root .*)', lacks: '\./t/lf: f 644 .*', lines: '^again status: ok for changed'}
+  - {row: "`copy` of a remote directory skips a link", case: '^copy: .*"remote_src": true.*(outer|/tree)', lines: 'status: ok for changed'}
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*(File exists|not enough values|"unsafe_writes": true.*Permission denied)', has: '\./(t/[dl]|d/e/t)[:/].*', lacks: '\./(t/[dl]|d/e/t)[:/].*', lines: 'status: (ok|changed) for failed'}
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*echo other > t/l.*File exists', leaves: '\./t/f:1:one', has: '\./t/f: (f 644 daemon:root .*|size=4)|\./t: directory 755 daemon:root', lacks: '\./t: directory 755 root:root'}
   - {row: "`copy`, `file`, `blockinfile`, `known_hosts` or `patch` meet", case: '^copy: .*ln -s d s.*not enough values', leaves: '\./t/s/a:1:a', has: '\./t/s/a: (f 644 root:root .*|size=2)|\./t(/s)?: directory 755 root:root'}
@@ -27,7 +27,6 @@ documented:
   - {row: "details of rare", case: '^copy: .*("relative"|s/a/b/up)', lines: '\.(dest|diff): '}
   - {row: "`copy` with `content`", case: '^copy: .*"content"', lines: '\.src: not there|after_header'}
   - {row: "`copy` with `remote_src` and `decrypt`", case: '^copy: .*Unsupported parameters.*module: decrypt', like: ['"decrypt": [^,}]+, |, "decrypt": [^,}]+', '']}
-  - {row: "`copy` of a remote directory with `backup`", case: '^copy: (?=.*"remote_src": true)(?=.*"backup").*/tree', has: '\./t/\w+MADE:.*'}
   - {row: 'options that ansible-core refuses', case: '^copy: .*"local_follow": ""', like: ['"local_follow": [^,}]+, |, "local_follow": [^,}]+', '']}
 plain:
   - ["echo old > t", {src: plain, dest: $D/t}]

@@ -300,7 +300,11 @@ class FileAttributes:
         with open(fd, "rb", buffering=0) as source:
             file_stat = os.fstat(fd)
             with replacing.Replacement(
-                dest, file_attributes.WantedAttributes(unsafe=unsafe_writes), follow=False, like_linked=keep_dest_attrs
+                dest,
+                file_attributes.WantedAttributes(unsafe=unsafe_writes),
+                follow=False,
+                like_linked=keep_dest_attrs,
+                moved_from=os.path.dirname(src),
             ) as new:
                 replacing.copy_stream(source, new)
                 if keep_dest_attrs:

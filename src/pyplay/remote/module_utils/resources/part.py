@@ -99,6 +99,7 @@ class PartSurvey(PathSurvey):
 
     kind = "part"
     select = staticmethod(select_text)
+    linked_text = None  # if the module replaces a link with the edited file: the content that it has read through it
 
     def part(self, real, selector, shown=None):
         """Return the target for a part of the file whose real path is `real`.

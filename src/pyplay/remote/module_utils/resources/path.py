@@ -139,9 +139,10 @@ class File(PathSurvey):
             return [target]
         if state == "directory" or args["recurse"]:
             target.wanted["type"] = "directory"
-            if target.before is None or not args["_if_new"]:
+            keeps_attributes = self.code["keeps_attributes"](args, real, paths.type)
+            if target.before is None or not keeps_attributes:
                 want_attributes(target, args)
-            if args["_if_new"]:  # an earlier task may create the directory, which then keeps its attributes
+            if keeps_attributes:  # an earlier task may create the directory, which then keeps its attributes
                 target.derived.update({name: target.wanted.pop(name) for name in set(target.wanted) - {"type"}})
             return with_parents(paths, target, args=args)
         if state == "hard":

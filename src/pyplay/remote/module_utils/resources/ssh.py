@@ -102,10 +102,17 @@ class KnownHost(part.PartSurvey):
     exact = False
 
     def targets(self):
-        """Return the host's key, and the file if that is new."""
+        """Return the host's key, and the file if that is new or replaces a link."""
         self.select = partial(_select_host, server=self.args["name"])
         kinds = {row[2] for row in map(host_key_lines.parse, (self.args["key"] or "").split("\n")) if row}
         selector = self.args["name"].lower() + (" " + kinds.pop() if len(kinds) == 1 else "")
+        real = self.paths.real(self.args["path"], follow=False)
+        if self.paths.type(real) == "link":
+            original = replacing.Original(real)
+            lines = files.lines_of(original.text())
+            if self.code["edit"](self.module, lines) != lines:
+                self.linked_text = original.data or b""
+                return [path_target(self.paths, real, {"type": "file"}, implied=True), self.part(real, selector)]
         target = self.part(self.paths.real(self.args["path"]), selector)
         return self.with_file([target], creates=self.present, makes_parents=True)
 

@@ -78,6 +78,8 @@ class UndoRecorder:
         if part.kind == "cron" and not part.identity.startswith("/"):
             changes = part.before != part.wanted and not self.module.check_mode
             return (crontab.read(self.module, part.identity.partition("#")[0]) or b"") if changes else None
+        if os.path.islink(part.writes[0]):
+            return getattr(self.survey, "linked_text", None)
         return _read(part.writes[0]) if os.path.lexists(part.writes[0]) else b""
 
     def add_to(self, entries):
@@ -136,8 +138,9 @@ class UndoRecorder:
         `recursive` says that the call has changed a directory together with what it holds.
         """
         undo_data = _content_data(entry, self.contents.get(entry["id"]))
-        if entry["before"] is None and any(entry["id"] == part.writes[0] for part in self.parts.values()):
-            undo_data["written"] = files.digest_of(b"")  # it counts as empty; its lines are undone with the parts
+        is_new = entry["before"] is None or getattr(self.survey, "linked_text", None) is not None
+        if is_new and any(entry["id"] == part.writes[0] for part in self.parts.values()):
+            undo_data["written"] = files.digest_of(self.old_text or b"")  # its lines are undone with the parts
         if entry["id"] in self.empty:
             undo_data["directory"] = "empty"
         if entry["before"] and entry["after"] and entry["id"] + "/" in entry.get("writes", ()):
