@@ -1,4 +1,4 @@
-"""The README's commands work as they are typed, in order."""
+"""The README's commands work as they are typed, in order, and its figures are true."""
 
 from __future__ import annotations
 
@@ -33,3 +33,12 @@ def test_a_new_user_can_type_the_commands(tmp_path):
         code, screen = terminal.finish()
     assert (code, "warning" in screen) == (0, False), screen
     assert list((checkout / "demo/output").iterdir())
+
+
+def test_the_number_of_differences_is_that_of_the_reference():
+    page = (TOP / "docs/reference/differences.md").read_text("utf-8")
+    title, _, section = page.split("\n## ")[1].partition("\n")
+    count = len(re.findall(r"^\| (?!case \|)", section, re.MULTILINE))
+    assert title == "Differences that a working playbook can meet"
+    assert f"In these {count} cases" in section
+    assert f"- {count} [known differences from Ansible]" in (TOP / "README.md").read_text("utf-8")
