@@ -169,8 +169,17 @@ def test_an_item_is_known_by_its_name(item, name):
 def test_a_dropped_item_of_a_command_is_named_once_and_without_its_secret(pyplay):
     done = drop_bert(pyplay, {"tasks": [ADD | {"no_log": True}]})
     assert (done.code, "bert" in done.out + done.err) == (2, False), done
-    assert f"'Add' changed for (site.yml:1, item 2): {pyplay.root}/t/logins." in done.out
+    assert f"'Add' changed for item 2 of the loop at site.yml:1: {pyplay.root}/t/logins." in done.out
     assert prune(pyplay).code == 0
+
+
+@full
+@long
+def test_a_file_that_a_dropped_item_had_deleted_is_named_once(pyplay):
+    pyplay.write({"t/bert": "x"})
+    done = drop_bert(pyplay, {"tasks": [{"file": {"path": T + "/{{ item }}", "state": "absent"}, **LOOP}]})
+    assert (done.code, f"must be absent: path {pyplay.root}/t/bert." in done.out) == (0, True), done
+    assert "Not restored" not in prune(pyplay).out
 
 
 @full

@@ -7,8 +7,8 @@ The removals of a plan's replacements are added and probed here, too. `check_opt
 cannot work with.
 """
 
-from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
 
 from pyplay.base.dataclass import replace
@@ -19,12 +19,14 @@ from pyplay.ledger.kinds.run import read_runs
 from pyplay.ledger.model import Claim, LedgerEntry
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.store.sql import Ledger
+from pyplay.report.shown import join_names
 from pyplay.run.console import Console
 from pyplay.state.plan.model.removals import Disposition, Orphans, Removal, by_scope
 from pyplay.state.plan.model.steps import Basis, HostStatus, Plan
 from pyplay.state.plan.render.access_lines import controls_access
 from pyplay.state.recording.api import LastDeclared, git_of, open_ledger
 from pyplay.state.recording.worker.api import check_removals, refuse
+from pyplay.state.removal.common.dispositions import describe
 from pyplay.state.removal.common.existing import check_names
 from pyplay.state.removal.common.readers import repetition_note
 from pyplay.state.removal.common.suggested_commands import existing_command, suspects_note
@@ -43,6 +45,8 @@ lazy from pyplay.run.project import Project
 lazy from pyplay.state.removal.gone_tasks import GoneTasks
 lazy from pyplay.state.removal.left_effects import ended_effects, failure_note, notes_on, remaining, report_left_effects
 lazy from pyplay.state.removal.replacements import replacing
+
+_MAX_NAMED = 20
 
 
 def restricting_option(project: Project) -> str:
@@ -107,11 +111,22 @@ def _with_left_effects(
     left = remaining(remover, ended, removals)
     orphans = replace(
         plan.orphans,
-        notes=(*plan.orphans.notes, *notes_on(left), *failure_note(left)),
+        notes=(*plan.orphans.notes, *_notes_on_deleted(removals), *notes_on(left), *failure_note(left)),
         ended_effects=tuple((each.machine, each.effect.id) for each in ended),
         left_effects=tuple(left),
     )
     return replace(plan, orphans=orphans)
+
+
+def _notes_on_deleted(removals: Sequence[Removal]) -> Iterator[str]:
+    """Name what existed before the first apply, and was removed by a task that is gone. A fresh host would have it."""
+    released = (each for each in removals if each.disposition is Disposition.RELEASE and not each.is_implied)
+    deleted = (each for each in released if each.entry.attributes is None and each.entry.original is not None)
+    scopes: defaultdict[str, list[str]] = defaultdict(list)  # by the names of their resources
+    for scope, group in by_scope(each for each in deleted if each.claims == each.entry.claims).items():
+        scopes[join_names([describe(each.entry) for each in group], _MAX_NAMED)].append(scope)
+    for names, group in scopes.items():
+        yield f"Not restored on {join_names(group)}, although no task says any more that it must be absent: {names}."
 
 
 def _with_old_marked(ledger: Ledger, stack: str, removals: Sequence[Removal], *, prunes: bool) -> tuple[Removal, ...]:

@@ -112,7 +112,7 @@ class NewEffects:
         items = result.attachments.loop_items
         key = step.key if items else Address(step.address).include_key
         is_secret = step.secret or any(each.claim.secret for each in reports) or holds_secret([key], secrets)
-        place = f"({task_place(step)})" if items else ""
+        place = f"item {step.item + 1} of the loop at {task_place(step).partition(', item ')[0]}" if items else ""
         effect = Effect(
             stack=self._view.stack,
             host=result.host,
