@@ -55,6 +55,11 @@ class OldSecrets:
         for hint, length, digest in map(str.split, SECRETS.read(ledger, SECRETS_NAME)):
             self._digests.setdefault(hint, {}).setdefault(int(length), set()).add(digest)
 
+    @property
+    def is_empty(self) -> bool:
+        """Whether there are none."""
+        return not self._digests
+
     def occur_in(self, text: str) -> bool:
         """Whether `text` holds one of them."""
         return any(self.found_in(text))

@@ -3,7 +3,7 @@
 Suppose that a site's file is removed from `/etc/nginx/conf.d`:
 
 1. `host_selection` and `shared_resources` say whether it may be removed on this host. `probing` tries that in check
-   mode, so that the user approves what will really happen.
+   mode, so that the user approves what will really happen. `changed_secrets` checks the text that would be restored.
 2. `remover` opens the run in the ledger, and sends the machine's removals to a worker.
 3. There, `removal_calls` goes through them in order. `trust` checks who has reported the file, and `lockout` whether
    the login depends on it.

@@ -17,13 +17,17 @@ from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import as_existing, left_in_place
 from pyplay.state.removal.common.existing import with_existing_name
+from pyplay.state.removal.execute.changed_secrets import with_changed_secrets
 from pyplay.state.removal.execute.probing import probe
 lazy from pyplay.state.removal.execute.links import Links
 lazy from pyplay.state.removal.execute.remover import Remover
 
 
 def probe_orphans(remover: Remover, removals: Sequence[Removal], links: Links, *, diff: bool) -> list[Removal]:
-    """Like `probe`. A resource that existed before stays if its host shows that it is not safe to delete."""
+    """Like `probe`. A resource that existed before stays if its host shows that it is not safe to delete.
+
+    So does one whose earlier text has a secret that has changed since.
+    """
     removals = _with_unpacked_contents(remover.ledger, removals)
     probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff, links=links)
     refused = {each.key for each in probed if _is_needed_to_log_in(each)}
@@ -31,6 +35,10 @@ def probe_orphans(remover: Remover, removals: Sequence[Removal], links: Links, *
     refused |= {each.key for each in probed if _is_refused(each) and _was_changed(each)}
     if refused:  # probe all again, since the other removals may depend on the ones that now stay
         removals = [_without_deleting(each) if each.key in refused else each for each in removals]
+        probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff, links=links)
+    if with_secret := with_changed_secrets(remover, probed):
+        reason = "its earlier text may hold a secret that has changed since, so it is not restored"
+        removals = [_without_restoring(each, reason) if each.key in with_secret else each for each in removals]
         probed = probe(remover, without_own_text(remover.ledger, removals), diff=diff, links=links)
     return _with_probed_advice(remover, probed)
 
@@ -99,10 +107,11 @@ def without_own_text(ledger: Ledger, removals: Sequence[Removal]) -> list[Remova
             if is_declared and (entry.attributes or {}).get("content") == former_texts[entry.key]:
                 own.add(entry.key)
     reason = "its earlier text was the playbook's own, so it is not restored"
-    return [
-        left_in_place(replace(each, former=None, undo_digests=()), reason) if each.key in own else each
-        for each in removals
-    ]
+    return [_without_restoring(each, reason) if each.key in own else each for each in removals]
+
+
+def _without_restoring(removal: Removal, reason: str) -> Removal:
+    return left_in_place(replace(removal, former=None, undo_digests=()), reason)
 
 
 def _was_changed(removal: Removal) -> bool:
