@@ -32,6 +32,18 @@ def test_a_resource_whose_prune_was_undone_is_still_reverted(site):
 
 
 @pytest.mark.full
+def test_a_prune_removes_the_loop_items_that_several_rollbacks_have_restored(site):
+    site.apply("one", "-e", '{"extras": ["old"]}')
+    site.apply("two", "--prune", "-e", '{"extras": []}')
+    site.apply("three", "--prune", "-e", '{"extras": []}')
+    site.rollback()
+    site.rollback()
+    assert "a.old" in site.files
+    site.apply("four", "--prune", "-e", '{"extras": []}')
+    assert site.files == everywhere("four")
+
+
+@pytest.mark.full
 def test_a_release_stays_until_its_link_is_switched(site):
     tasks = """
         - {name: Probe, shell: "! test -L {{ f }}-current || test -e {{ f }}-current/../lib"}

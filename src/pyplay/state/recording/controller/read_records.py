@@ -11,7 +11,7 @@ because a prune uses a record only to find the inputs that are missing now. The 
 Records are documents beside the entries, so that an apply which changes nothing need not rewrite every entry. They know
 a claim by `Claim.order`, a number that holds no secret and survives moves. A stored record is a `Renewal`, which refers
 to the `READS` and `TASKS` documents that hosts and runs share. `SUPERSEDED` keeps the renewals whose reads a run has
-changed, for an undo of that run.
+changed or dropped, for an undo or a rollback.
 
 `Renewals` writes them during a run, and `ReadRecords` reads them for a prune.
 """
@@ -339,7 +339,7 @@ class ReadRecords:
 
     def of(self, entry: LedgerEntry, claim: Claim) -> ReadRecord | None:
         """Return the record of `claim`. There is none if the claim was imported, or made before pyplay 0.4."""
-        renewal = self._of_scope(claim.stack, entry.key.scope).get(claim.order) or self._moved.get(claim.order)
+        renewal = self._of_scope(claim.stack, entry.key.scope).get(claim.order) or self._elsewhere.get(claim.order)
         if renewal is None:
             return None
         reads, conditions = self._reads(renewal.reads)
@@ -347,9 +347,14 @@ class ReadRecords:
         return ReadRecord(renewal.run, renewal.checkout, reads, conditions, tasks, renewal.regrouped)
 
     @cached_property
-    def _moved(self) -> dict[int, Renewal]:
-        """All records. Before schema 10, those of a renamed stack or host stayed under the old name."""
-        return _by_claim(renewal for renewals in RENEWALS.read_all(self._ledger).values() for renewal in renewals)
+    def _elsewhere(self) -> dict[int, Renewal]:
+        """All records, for a claim that has none in its own scope.
+
+        The run after a prune supersedes the records of the pruned claims, which a rollback may restore later. And
+        before schema 10, those of a renamed stack or host stayed under the old name.
+        """
+        documents = (RENEWALS.read_all(self._ledger), *SUPERSEDED.read_all(self._ledger).values())
+        return _by_claim(renewal for by_name in documents for renewals in by_name.values() for renewal in renewals)
 
     def _load_scope(self, stack: str, scope: str) -> dict[int, Renewal]:
         return _by_claim(RENEWALS.read(self._ledger, stack_and_host(stack, scope)))
