@@ -9,6 +9,7 @@ import os
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources import part
 
+STILL_IN_FORCE = "its value is still in force in the running kernel, because no other earlier value is known"
 _SYSCTL_FILES = ("/etc/sysctl.conf", "/etc/sysctl.d/*.conf")
 _SWAP = str.maketrans("./", "/.")
 
@@ -87,12 +88,18 @@ class Parameter(part.PartSurvey):
         """Restore the kernel's former value, if it still has the value that pyplay set. Otherwise name what stays."""
         path, former = _proc_path(name), item["kept"].get("live")
         now = _simulated_value(context, name)
-        if former is None or now is None or now == former:
+        if now is None:
+            return False
+        if former in (None, now):  # no other value is known, as if a regular run has set this one
+            if _declares(item["applied"], now) and not _declares(item["former"], now):
+                context.remarks[item["id"]] = {"reason": STILL_IN_FORCE}
             return False
         reason = _why_value_stays(context, item, name, now)
         if reason:
             context.remarks[item["id"]] = {"reason": "the running kernel's value is not reverted, because " + reason}
             return False
+        if item.get("existing"):
+            context.remarks[item["id"]] = {"reason": "its value from before the first apply stays in force"}
         data = former.encode("utf-8", "surrogateescape") + b"\n"
         if context.check:
             context.texts[path] = data
@@ -102,13 +109,17 @@ class Parameter(part.PartSurvey):
         return True
 
 
+def _declares(attributes: "dict | None", live: str) -> bool:
+    return (attributes or {}).get("value", "").split() == live.split()
+
+
 def _why_value_stays(context: object, item: dict, name: str, now: str) -> str:
     """Return why the kernel's value `now` of the parameter `name` is not set back, or ""."""
     if not os.access(_proc_path(name), os.W_OK):
         return "this user cannot set it"
     if item["returns"]:
         return ""
-    if now.split() != (item["applied"] or {}).get("value", "").split():
+    if not _declares(item["applied"], now):
         return "it differs from the value that pyplay set"
     others = _boot_files(context) - {part.split(item["id"])[0]}
     if any(_settings_in(context, path).get(name) == now for path in others):

@@ -13,6 +13,7 @@ from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.ledger.resources.undo import UndoRule
+from pyplay.remote.module_utils.resources.sysctl import STILL_IN_FORCE
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import Rules, own_disposition
 from pyplay.state.removal.common.undo_data import undo_data_of
@@ -106,6 +107,8 @@ def as_shown(ledger: Ledger, removal: Removal) -> Removal:
     """Return `removal` as the preview shows it. If its change has destroyed something, its reason says so."""
     # `loss` warns that a removal cannot be undone. That holds for every removal of an undo, so omit the warning.
     removal = replace(removal, loss="", remains=False)
+    if removal.reason == STILL_IN_FORCE:  # the kernel had that value before the run, too
+        removal = replace(removal, reason="")
     if removal.returns and removal.gone:  # `gone`: the host has nothing to revert, so it is restored already
         return replace(removal, disposition=Disposition.RELEASE)
     had_state = removal.former or kind_of(removal.key.kind).is_part  # a new line has changed its file
