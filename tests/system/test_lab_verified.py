@@ -83,6 +83,7 @@ DESCRIBED = {
         {"name": "own", "path": "/usr/bin/true", "link": "/usr/local/bin/own"},
         "test -e /usr/local/bin/own",
         "update-alternatives --remove-all own",
+        is_revertible=True,
     ),
     "filesystem": Described(
         {"dev": "/srv/disk", "fstype": "ext4"}, "blkid /srv/disk", "dd if=/dev/zero of=/srv/disk bs=1M count=16"
@@ -115,6 +116,7 @@ DESCRIBED = {
         {"domain": "plain", "limit_type": "soft", "limit_item": "nofile", "value": "999"},
         "grep ^plain /etc/security/limits.conf",
         "sed -i /^plain/d /etc/security/limits.conf",
+        is_revertible=True,
     ),
     "sudoers": Described(
         {"name": "own", "user": "plain", "commands": "/usr/bin/true", "validation": VALIDATION},

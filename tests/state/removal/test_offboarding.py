@@ -193,7 +193,21 @@ def test_parts_of_secret_values_and_short_ones_are_masked(error, shown):
 @pytest.mark.parametrize(("name", "expected"), [("ann", False), ("an", True), ("bob", True)])
 def test_a_web_login_is_new_if_its_file_lacks_the_name(tmp_path, name, expected):
     (tmp_path / "logins").write_text("ann:x\n#bob:x\n")
-    assert is_missing("htpasswd_user", {"username": name}, str(tmp_path / "logins")) == expected
+    assert is_missing("htpasswd_user", name, {}, str(tmp_path / "logins")) == expected
+
+
+@pytest.mark.parametrize(("name", "expected"), [("*:-:core", False), ("*:soft:core", True), ("bob:-:core", True)])
+def test_so_is_a_limit(tmp_path, name, expected):
+    (tmp_path / "limits").write_text("*\t- core 0 # none\n#bob - core 0\n")
+    assert is_missing("pam_limit", name, {}, str(tmp_path / "limits")) == expected
+
+
+@pytest.mark.parametrize(("path", "expected"), [("/bin/vi", False), ("/bin/v", True), (None, False)])
+def test_an_alternative_is_new_if_its_path_is_not_registered(tmp_path, monkeypatch, path, expected):
+    (tmp_path / "update-alternatives").write_text("#!/bin/sh\necho 'editor - auto mode\n/bin/vi - priority 30'\n")
+    (tmp_path / "update-alternatives").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    assert is_missing("alternative", "", {"name": "editor", "path": path}, "") == expected
 
 
 @pytest.mark.parametrize("scope", ["file", "local"])
@@ -201,7 +215,8 @@ def test_an_empty_git_setting_is_not_missing(tmp_path, scope):
     subprocess.run(["git", "init", "-q", tmp_path], check=True)
     (tmp_path / ".git/config").write_text("[own]\nempty =\nbare\n")
     arguments = {"scope": scope, "file": tmp_path / ".git/config", "repo": tmp_path}
-    found = [is_missing("git_setting", {**arguments, "name": f"own.{name}"}, "") for name in ("empty", "bare", "new")]
+    names = "own.empty", "own.bare", "own.new"
+    found = [is_missing("git_setting", name, {**arguments, "name": name}, "") for name in names]
     assert found == [False, False, True]
 
 
@@ -220,6 +235,25 @@ def test_a_destroy_removes_new_settings_and_keeps_those_that_were_empty(pyplay):
     for name in "git", "ini":
         text = (pyplay.root / "t" / name).read_text()
         assert ("empty" in text, "new" in text) == (True, False)
+
+
+@pytest.mark.full
+@long
+@pytest.mark.skipif(not os.environ.get("PYPLAY_ORACLE_COLLECTIONS"), reason="PYPLAY_ORACLE_COLLECTIONS is not set")
+def test_new_limits_and_options_are_pruned_and_so_are_their_new_files(pyplay):
+    def declare(*names):
+        limit = {"domain": "{{ item }}", "limit_type": "-", "limit_item": "core", "value": "1"}
+        ini = {"path": "{{ playbook_dir }}/t/ini", "section": "s", "option": "{{ item }}", "value": "1"}
+        calls = [{"pam_limits": {"dest": f"{pyplay.root}/t/{file}", **limit}} for file in ("old", "new")]
+        play(pyplay, *({"name": str(n), "loop": names, **call} for n, call in enumerate([*calls, {"ini_file": ini}])))
+        apply(pyplay, "--prune")
+        return {path.name: " ".join(path.read_text().split()) for path in pyplay.root.glob("t/[a-z]*")}
+
+    pyplay.environ["ANSIBLE_COLLECTIONS_PATH"] = os.environ["PYPLAY_ORACLE_COLLECTIONS"]
+    pyplay.write({"t/old": "root - core 0\n"})
+    declare("a", "b")
+    assert declare("b") == {"old": "root - core 0 b - core 1", "new": "b - core 1", "ini": "[s] b = 1"}
+    assert declare() == {"old": "root - core 0"}
 
 
 @pytest.mark.full

@@ -106,7 +106,12 @@ pyplay_resources:
     absent: {state: [absent, disabled]}
   ansible.posix.rhel_rpm_ostree: {kind: ostree_package, each: name|pkg, absent: {state: [absent, removed]}}
 
-  community.general.alternatives: {kind: alternative, identity: [name, path], attributes: [priority, state=selected]}
+  community.general.alternatives:
+    kind: alternative
+    identity: [name, path]
+    attributes: [priority, state=selected]
+    harmless: [link, family, subcommands|slaves]
+    undo: {remove: {state: absent}, options: [name, path], unless: {path: [""]}}
   community.general.apache2_module:
     kind: apache2_module
     identity: [name]

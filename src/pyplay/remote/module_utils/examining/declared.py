@@ -12,7 +12,7 @@ import re
 
 from pyplay.remote.module_utils import edit_lock, files
 from pyplay.remote.module_utils.examining import existence, ufw
-from pyplay.remote.module_utils.resources import path
+from pyplay.remote.module_utils.resources import described_parts, path
 from pyplay.remote.module_utils.resources.part import identity_of
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
 from pyplay.remote.module_utils.resources.target import Target, make_entries
@@ -48,7 +48,8 @@ class DeclaredResources:
                     self.access_rules = _count_rules(real)
                 self.file.reads += map(self.paths.real, self.desired["paths"])
         if self.desired and self.desired["present"] and not self.is_new:
-            self.is_new = existence.is_missing(self.desired["kind"], args, self.file.identity if self.file else "")
+            file = self.file.identity if self.file else ""
+            self.is_new = existence.is_missing(self.desired["kind"], self.desired["names"][0], args, file)
 
     def entries(self, result, check):
         """Return the entries for the module's `result`."""
@@ -95,8 +96,8 @@ class DeclaredResources:
             if self.ufw and check and change == "remove" and self.ufw.ends_login(result):
                 entry["kept"] = {"admits_login": True}
             entries.append(entry)
-        if file and desired["kind"] == "htpasswd_user" and file.before is None and "create" in changes:
-            # The file goes with its last user. Other modules leave text behind, such as the heading of a section.
+        if file and desired["kind"] in described_parts.KINDS and file.before is None and "create" in changes:
+            # The file goes with its last part. It is not known what text other modules leave behind.
             file.implied, file.wanted, file.unknown = True, {"type": "file"}, ["content"]
             entries.insert(0, file.entry(file.predicted() if check else now, check))
         elif file is not None:

@@ -1,23 +1,35 @@
 """Read from the host whether a resource is missing before a call, for the modules whose results do not say so.
 
-`htpasswd` has one message for a new user and a new password. `git_config` has one diff for a missing and an empty
-value.
+`htpasswd`, `pam_limits` and `alternatives` each have one message for a new and a changed resource. `git_config` has one
+diff for a missing and an empty value.
 """
 
 import os
 
 from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.resources import described_parts
 
 
-def is_missing(kind: str, args: dict, file: str) -> bool:
-    """Whether the resource of a call with `args` certainly does not exist. `file` is the one that would contain it."""
+def is_missing(kind: str, name: str, args: dict, file: str) -> bool:
+    """Whether the resource `name` of a call with `args` certainly does not exist. `file` would contain it."""
     try:
-        if kind == "htpasswd_user":
-            name = str(args.get("name", args.get("username"))).encode("utf-8", "surrogateescape")
-            return all(line.partition(b":")[0].strip() != name for line in files.read_bytes(file).splitlines())
+        if kind in ("htpasswd_user", "pam_limit"):
+            lines = files.read_bytes(file).decode("utf-8", "surrogateescape").splitlines()
+            return described_parts.without(kind, name, lines) == lines
+        if kind == "alternative":
+            return _lacks_alternative(args)
         return kind == "git_setting" and _lacks_git_setting(args)
     except OSError:
         return False
+
+
+def _lacks_alternative(args: dict) -> bool:
+    import subprocess  # noqa: PLC0415  # few tasks manage alternatives
+
+    command = ["update-alternatives", "--display", str(args.get("name"))]
+    shown = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, check=False).stdout
+    path = os.path.expanduser(os.path.expandvars(str(args.get("path") or "")))
+    return bool(path) and not any(line.startswith(os.fsencode(path) + b" ") for line in shown.splitlines())
 
 
 def _lacks_git_setting(args: dict) -> bool:

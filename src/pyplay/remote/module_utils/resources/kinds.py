@@ -10,6 +10,7 @@ SURVEYS = {
     "known_host": "ssh.KnownHost",
     "mount": "mount.Mount",
     "package": "deb.DebPackages",
+    "pam_limit": "described_parts.Limit",
     "part": "part.TextSurvey",
     "rpm": "rpm.RpmDatabase",
     "selection": "deb.Selection",

@@ -9,7 +9,7 @@ from contextlib import suppress
 from functools import partial
 
 from pyplay.remote.module_utils import files, json_text, replacing
-from pyplay.remote.module_utils.resources import part
+from pyplay.remote.module_utils.resources import described_parts, part
 from pyplay.remote.module_utils.resources.kinds import survey_of
 from pyplay.remote.module_utils.undo import crontab, edits, paths
 from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInPlace, Missing, OpenPath
@@ -53,12 +53,12 @@ def undo(context, item):
     return DONE if changed or new != old else GONE
 
 
-def expect_web_login_removal(context: object, item: dict) -> str:
-    """In check mode, note the text that `htpasswd` leaves when it removes the user of `item`, and return DONE."""
-    name, user = part.split(item["id"])
-    with OpenPath(context, name) as file:
-        lines = context.texts.get(name, file.original().data).splitlines(True) if file.file_stat else []
-    context.texts[name] = b"".join(line for line in lines if line.partition(b":")[0] != encode(user))
+def expect_removal(context: object, item: dict) -> str:
+    """In check mode, note the text that a third-party module leaves when it removes `item`, and return DONE."""
+    path, name = part.split(item["id"])
+    with OpenPath(context, path) as file:
+        lines = decode(context.texts.get(path, file.original().data)).splitlines(True) if file.file_stat else []
+    context.texts[path] = encode("".join(described_parts.without(item["kind"], name, lines)))
     return DONE
 
 

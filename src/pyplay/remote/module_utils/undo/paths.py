@@ -9,10 +9,11 @@ import stat
 from pyplay.remote.module_utils import accounts, file_attributes, files, labels, modes, replacing, temporaries
 from pyplay.remote.module_utils.readability import ACCESS, adds_readers
 from pyplay.remote.module_utils.resources.contents import added_to, inventory_of
+from pyplay.remote.module_utils.resources.described_parts import is_heading
 from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import ownership, shipped, units
 from pyplay.remote.module_utils.undo.context import DONE, GONE, Changed, LeftInPlace, Missing, OpenPath
-from pyplay.remote.module_utils.undo.packing import unpack
+from pyplay.remote.module_utils.undo.packing import decode, unpack
 from pyplay.remote.module_utils.undo.snapshots import Snapshot, restore_metadata
 
 _TABLES = (".db", ".lmdb", ".cdb")  # what postmap, makemap and the like compile a file into
@@ -155,12 +156,20 @@ def _check_is_as_applied(target, item):
         raise Changed
     if now["type"] == "file" and not item.get("force"):
         written_digest = item["kept"].get("written", applied.get("content"))
-        if written_digest != target.digest():
+        if written_digest != target.digest() and not _has_only_headings(target, item):
             raise Changed() if written_digest else LeftInPlace("pyplay cannot confirm that it wrote the content")
     members = target.members() if now["type"] == "directory" else []
     if members:
         more = " and %d more" % (len(members) - 3) if len(members) > 3 else ""
         raise LeftInPlace("it is not empty", quote=", ".join(members[:3]) + more, obstacle="data")
+
+
+def _has_only_headings(target: OpenPath, item: dict) -> bool:
+    """Whether `ini_file` has created the file, and nothing is left in it but the headings of empty sections."""
+    if not (item.get("implied") and item["former"] is None and item["module"].endswith("ini_file")):
+        return False
+    text = decode(target.context.texts.get(target.path, target.original().data))
+    return all(is_heading(line.strip()) for line in text.splitlines() if line.strip())
 
 
 def _remove(target, item):

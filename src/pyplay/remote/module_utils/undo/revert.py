@@ -68,7 +68,8 @@ _UNDOERS.update(path=paths, checkout=checkouts, group=groups, user=users)
 _CHECKS = {
     "home": account_checks.report_home,
     "account_id": account_checks.check_id_is_free,
-    "htpasswd_user": parts.expect_web_login_removal,
+    "htpasswd_user": parts.expect_removal,
+    "ini_option": parts.expect_removal,
     "links": links.find,
     "system_service": shipped.check_service,
     "unit_links": units.set_links,

@@ -75,6 +75,9 @@ class UndoRules:
         if declaration is not None:
             if declaration.kind != kind:
                 return UndoRule()
+            if kind == "pam_limit" and not declaration.undo:
+                # `pam_limits` cannot remove its line. Of earlier lines, only one that a removal has saved is known.
+                return UndoRule(remove=True, restore=entry.attributes is None)
             return _declared_rule(declaration, self._ledger.arguments(claim.arguments) or {})
         table = _builtin_table(module)
         if table.get("resource", {}).get("kind") != kind:

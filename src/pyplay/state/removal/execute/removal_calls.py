@@ -381,10 +381,11 @@ class RemovalCall:
         seems_gone = outcome.status is Status.GONE and IDS in arguments and removal.entry.attributes is not None
         if seems_gone and (refusal := await self._refusal_for_other_account(remote, removal, arguments)):
             return refusal
-        if self._check and removal.key.kind == "htpasswd_user" and outcome.status is Status.DONE:
+        may_empty_file = ResourceId("path", removal.key.id.file) in self._leaving and outcome.status is Status.DONE
+        if self._check and removal.key.kind in ("htpasswd_user", "ini_option") and may_empty_file:
             # Let the host simulate the removal, so that it knows whether the file will be empty. A file that pyplay
             # created is removed only then.
-            await self._remove_by_undo_module(remote, [{"kind": "htpasswd_user", "id": removal.key.identity}])
+            await self._remove_by_undo_module(remote, [{"kind": removal.key.kind, "id": removal.key.identity}])
         if self._check and removal.key.kind == "user" and outcome.status is Status.DONE:
             self._simulated_users.append(removal)
         if removal.key.kind == "user" and removal.disposition is Disposition.REMOVE and outcome.status is Status.DONE:

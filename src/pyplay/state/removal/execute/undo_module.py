@@ -22,6 +22,7 @@ from pyplay.ledger.resources.entries import resources_of
 from pyplay.ledger.resources.model import Resource
 from pyplay.ledger.resources.undo_data import UndoData
 from pyplay.remote.module_utils.readability import is_public
+from pyplay.remote.module_utils.resources.kinds import SURVEYS
 from pyplay.state.calls.protocol import surveys_of
 from pyplay.state.plan.model.removals import (
     IS_PUBLIC,
@@ -58,8 +59,9 @@ def item_for(removal: Removal, undo_data: UndoData, creator: str) -> dict[str, A
     entry = removal.entry
     applied, former = applied_and_former(removal, undo_data)
     is_home = removal.rule.data and any(need.kind == "user" for need in entry.needs)
-    # The host cannot find the part of a third-party module in its file, so it only reverts the saved edits.
-    kind, identity = ("part", f"{entry.key.id.file}#edit:") if "file" in undo_data else entry.key.id
+    # Unless the host has a survey that finds the part of a third-party module, it can only revert the saved edits.
+    by_edits = "file" in undo_data and not (former is None and entry.key.kind in SURVEYS)
+    kind, identity = ("part", f"{entry.key.id.file}#edit:") if by_edits else entry.key.id
     return {
         "kind": kind,
         "id": identity,
