@@ -19,6 +19,8 @@ SURVEYS = {
     "user": "account.User",
     "yum_repository": "repository.YumRepository",
 }
+STILL_IN_FORCE = "its value is still in force in the running kernel, because no other earlier value is known"
+"""What the survey of `sysctl` says of a removed line. The controller omits it in an undo."""
 
 
 def survey_of(kind: str) -> type:

@@ -8,8 +8,8 @@ import os
 
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources import part
+from pyplay.remote.module_utils.resources.kinds import STILL_IN_FORCE
 
-STILL_IN_FORCE = "its value is still in force in the running kernel, because no other earlier value is known"
 _SYSCTL_FILES = ("/etc/sysctl.conf", "/etc/sysctl.d/*.conf")
 _SWAP = str.maketrans("./", "/.")
 

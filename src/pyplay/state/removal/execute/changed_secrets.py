@@ -39,9 +39,12 @@ def with_changed_secrets(remover: Remover, removals: Sequence[Removal]) -> set[K
     known = OldSecrets(remover.ledger)
     if known.is_empty:
         files &= {_file_of(each) for each in removals if SECRET_TEXT in each.entry.secret}
-    secrets_in = cache(lambda line: set(known.found_in(line)))
     refused: set[Key] = set()
     by_file: defaultdict[Key, list[tuple[Removal, RemovalAnswer]]] = defaultdict(list)
+
+    @cache
+    def secrets_in(line: str) -> set[str]:
+        return set(known.found_in(line))
 
     def on_outcomes(requested: Sequence[Removal], answers: Sequence[RemovalAnswer]) -> None:
         for number, removal in enumerate(requested):

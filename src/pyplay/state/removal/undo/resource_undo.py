@@ -13,7 +13,7 @@ from pyplay.ledger.resources.kept import stored_undo_data
 from pyplay.ledger.resources.kinds import kind_of
 from pyplay.ledger.resources.model import Attributes, Change
 from pyplay.ledger.resources.undo import UndoRule
-from pyplay.remote.module_utils.resources.sysctl import STILL_IN_FORCE
+from pyplay.remote.module_utils.resources.kinds import STILL_IN_FORCE
 from pyplay.state.plan.model.removals import Disposition, Removal
 from pyplay.state.removal.common.dispositions import Rules, own_disposition
 from pyplay.state.removal.common.undo_data import undo_data_of
