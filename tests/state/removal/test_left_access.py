@@ -59,9 +59,8 @@ FILE = {"type": "file"}
 def test_what_fails_a_prune(kind, identity, attributes, watched, arguments, expected):
     claim = Claim(stack="s", host="web1", address="s > Web > Task", watched=watched)
     entry = LedgerEntry(key=Key("web1", kind, identity), attributes=attributes, claims=(claim,))
-    rules = SimpleNamespace(rule=lambda *_: UndoRule(data=kind.endswith("database")))
-    remover = SimpleNamespace(ledger=SimpleNamespace(arguments=lambda _: arguments), rules=rules)
-    assert is_harmless(remover, entry) != expected
+    ledger, rule = SimpleNamespace(arguments=lambda _: arguments), UndoRule(data=kind.endswith("database"))
+    assert is_harmless(ledger, lambda *_: rule, entry) != expected
 
 
 def rule(name="ann", **keywords):

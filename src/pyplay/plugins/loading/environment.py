@@ -21,7 +21,7 @@ from pyplay.plugins.api.run import PluginFinder, PluginRun
 from pyplay.plugins.loading import process_pools
 from pyplay.plugins.loading.documentation import PluginDocumentation
 from pyplay.plugins.loading.importer import Importer
-from pyplay.remote.module_utils import older_python
+from pyplay.remote.module_utils.older_python import on_import, restore
 lazy from pyplay.base.config.options import RunOptions
 
 
@@ -45,8 +45,8 @@ class PluginEnvironment:
         display = display_class(on_warning, verbosity)
         run = PluginRun(settings or Settings(), options, verbosity, self.config, finder, self.secrets, display)
         _teach_pyyaml()
-        older_python.restore()
-        older_python.on_import("multiprocessing.popen_fork", process_pools.adjust)
+        restore()
+        on_import("multiprocessing.popen_fork", process_pools.adjust)
         self.importer = Importer(run, module_utils=module_utils, collections=collections)
         self.documentation = PluginDocumentation(self.importer, collections, run.settings)
 

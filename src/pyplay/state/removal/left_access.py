@@ -146,7 +146,9 @@ class _AccessSearch:
         for scope, view in each_scope(remover.ledger, covered, Entries.WITHOUT_MEMBERS):
             entries = view.entries_without_members(scope)
             for entry in entries.values():
-                if self._is_staying_orphan(entry) and not is_harmless(remover, self._after_prune(entry)):
+                if self._is_staying_orphan(entry) and not is_harmless(
+                    remover.ledger, remover.rules.rule, self._after_prune(entry)
+                ):
                     self._dependents[entry.key] = self._dependents_of(entry, entries)
                     yield entry
 

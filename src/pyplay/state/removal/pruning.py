@@ -41,6 +41,7 @@ from pyplay.state.removal.rolling_prune import reversible, with_pending
 lazy from pyplay.scheduler.run import LoadedPlaybook
 lazy from pyplay.state.lockout.login_guard import LoginGuard
 lazy from pyplay.state.recording.api import Recording
+lazy from pyplay.state.removal.execute.derived_files import DerivedFiles
 lazy from pyplay.state.removal.execute.remover import Remover
 
 
@@ -55,6 +56,7 @@ class TaskOutcome:
         failed_handlers: If nothing but the last handlers has failed, the handlers that are still to run, by host.
         on_handlers_succeeded: Is called with the hosts of `failed_handlers` once those handlers have succeeded.
         answers: What the user has given for `vars_prompt`.
+        derived: Repeats those that have read a removed path.
     """
 
     code: int
@@ -63,6 +65,7 @@ class TaskOutcome:
     failed_handlers: ByHost
     on_handlers_succeeded: Callable[[Collection[str]], None]
     answers: Mapping[tuple[str, str], object]
+    derived: DerivedFiles | None = None
 
 
 def prune(
@@ -127,9 +130,9 @@ def _prune_after_plays(
     with remover.as_run(recording.stack, "prune", removals):
         handlers = RemovalHandlers(remover, recording.stack, playbooks, recording, tasks.answers)
         # This call sets up the workers for all hosts at once, since the retry below makes its batches in two parts.
-        hosts = {each.claim.host for each in removals}.union(remover.derived.hosts if remover.derived else ())
+        hosts = {each.claim.host for each in removals}.union(tasks.derived.hosts if tasks.derived else ())
         handlers.runs.workers([RemovalBatch(hosts=sorted(hosts), removals=removals)])
-        handlers.rolling_plays = rolling_plays
+        handlers.derived, handlers.rolling_plays = tasks.derived, rolling_plays
 
         def carry_out(removals: Sequence[Removal], earlier: ByHost) -> int:
             if earlier:  # the hosts whose handlers have failed share one batch
@@ -194,8 +197,6 @@ def prune_batch(
     recording.recorder.changed += len(done)
     keep_work_of(done)
     store.save()
-    if remover.derived:
-        remover.derived.begin(done, batch.live)
     for host in dict.fromkeys(removal.claim.host for removal in done):
         own = [each for each in done if each.claim.host == host]
         named = [each for each in own if not each.is_implied] or own

@@ -49,11 +49,12 @@ class Removals(ApplyFeature):
     def observing(self, observer: Observer) -> Observer:
         """Let rolling plays prune in their batches, and log the tasks that a prune may have to repeat."""
         self._pruner = self._new_remover()
+        self._derived = None
         if self.apply.plan.orphans.has_work:
-            derived = self._pruner.derived = DerivedFiles(self._pruner, self.apply.plan, self.recording.stack)
-            self.recording.recorder.ledger_view.notes_variable_reads = bool(derived.hosts)
-            observer = derived.observing(observer, self.apply.observer.expect_handlers)
-        return BatchPrune(observer, self.apply, self._pruner, self.recording)
+            self._derived = DerivedFiles(self._pruner, self.apply.plan, self.recording.stack)
+            self.recording.recorder.ledger_view.notes_variable_reads = bool(self._derived.hosts)
+            observer = self._derived.observing(observer, self.apply.observer.expect_handlers)
+        return BatchPrune(observer, self.apply, self._pruner, self.recording, self._derived)
 
     def end(self) -> None:
         """Remove the replaced resources, and then the remaining orphans."""
@@ -61,7 +62,8 @@ class Removals(ApplyFeature):
         replacer = self._new_remover()
         if any(apply.plan.replacements):
             apply.code = _remove_old_resources(replacer, apply.observer, self.recording, code=apply.code)
-        apply.code = prune(self._pruner, apply.playbooks, self.recording, apply.plan.orphans, _outcome_of_tasks(apply))
+        tasks = replace(_outcome_of_tasks(apply), derived=self._derived)
+        apply.code = prune(self._pruner, apply.playbooks, self.recording, apply.plan.orphans, tasks)
         apply.removed = [*replacer.recorder.done, *self._pruner.recorder.done]
         apply.edits = [*replacer.recorder.edits, *self._pruner.recorder.edits]
         apply.scans = [replacer.baselines, self._pruner.baselines]
@@ -180,8 +182,16 @@ class BatchPrune(ForwardingObserver):
     It makes only the removals that name that play as their `rolling_play`.
     """
 
-    def __init__(self, observer: Observer, progress: ApplyProgress, remover: Remover, recording: Recording) -> None:
+    def __init__(
+        self,
+        observer: Observer,
+        progress: ApplyProgress,
+        remover: Remover,
+        recording: Recording,
+        derived: DerivedFiles | None = None,
+    ) -> None:
         super().__init__(observer)
+        self._derived = derived
         self._progress = progress
         self._remover = remover
         self._recording = recording
@@ -241,4 +251,7 @@ class BatchPrune(ForwardingObserver):
                 self._progress.observer.unplanned.allow(host, [step])
             self._progress.observer.note_removals()
 
+        done_before = len(self._remover.recorder.done)
         prune_batch(self._remover, self._recording, batch, planned, pending=self._progress.pending, before=expect)
+        if self._derived:
+            self._derived.begin(self._remover.recorder.done[done_before:], batch.live)

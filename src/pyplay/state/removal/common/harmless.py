@@ -7,7 +7,8 @@ complete, so this module lists the opposite.
 from pyplay.ledger.model import LedgerEntry, Ownership
 from pyplay.state.removal.common.existing import has_system_id, is_declared_whole
 from pyplay.state.removal.common.services import is_ssh_server
-lazy from pyplay.state.removal.execute.remover import Remover
+lazy from pyplay.ledger.store.sql import Ledger
+lazy from pyplay.state.removal.common.dispositions import Rules
 
 _SOFTWARE = ("gem", "snap", "docker_image", "locale", "postgresql_extension")
 _DATA = ("archive", "tree", "checkout", "filesystem", "logical_volume", "volume_group")
@@ -22,7 +23,7 @@ def can_log_in(user: LedgerEntry) -> bool:
     return not (has_system_id(user) and str((user.attributes or {}).get("shell")).endswith(("/nologin", "/false")))
 
 
-def is_harmless(remover: Remover, entry: LedgerEntry) -> bool:
+def is_harmless(ledger: Ledger, rules: Rules, entry: LedgerEntry) -> bool:
     """Whether `entry` is of a package, data, a directory, a group, an account without a login, or is only adjusted."""
     kind = entry.key.kind
     claims = [claim for claim in entry.last_claims if claim.present and not (claim.implied or claim.handler)]
@@ -31,10 +32,10 @@ def is_harmless(remover: Remover, entry: LedgerEntry) -> bool:
     if kind == "user" and entry.ownership is Ownership.OWNED:
         return not can_log_in(entry)
     is_edit = entry.key.identity.partition("#")[2].startswith("edit:")  # what a task such as `replace` manages
-    if is_edit or is_ssh_server(entry.key) or not is_declared_whole(remover.ledger, entry, claims):
+    if is_edit or is_ssh_server(entry.key) or not is_declared_whole(ledger, entry, claims):
         return True  # a package is never declared as a whole
     if kind == "user":
         return not can_log_in(entry)
     if kind == "postgresql_role":
-        return "NOLOGIN" in str((remover.ledger.arguments(claims[0].arguments) or {}).get("role_attr_flags")).upper()
-    return entry.attributes.get("type") == "directory" or remover.rules.rule(entry, claims[0]).data
+        return "NOLOGIN" in str((ledger.arguments(claims[0].arguments) or {}).get("role_attr_flags")).upper()
+    return entry.attributes.get("type") == "directory" or rules(entry, claims[0]).data

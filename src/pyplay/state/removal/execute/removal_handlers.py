@@ -39,6 +39,7 @@ from pyplay.state.removal.execute.removal_work import RemovalWork
 from pyplay.tasks.contract.messages import TaskResult
 lazy from pyplay.scheduler.run import LoadedPlaybook
 lazy from pyplay.state.recording.api import Recording
+lazy from pyplay.state.removal.execute.derived_files import DerivedFiles
 lazy from pyplay.state.removal.execute.remover import Remover
 
 type FindPlaybooks = Callable[[], Sequence[str]]
@@ -62,6 +63,7 @@ class RemovalHandlers:
         keeps_pending: Whether the handlers that do not run stay pending. After a whole destroy, they do not.
         manually_reverted: The removals that somebody has already made by hand. The service may not have been reloaded
             since, so they notify their handlers, too.
+        derived: In a prune, what repeats the tasks that have read a removed path.
         rolling_plays: In a prune, the addresses of the plays whose hosts are back in service.
     """
 
@@ -83,6 +85,7 @@ class RemovalHandlers:
         self.code = 0
         self.keeps_pending = True
         self.manually_reverted: Sequence[Removal] = ()
+        self.derived: DerivedFiles | None = None
         self.rolling_plays: Collection[str] = ()
         self._waiting: defaultdict[str, dict[str, PendingWork]] = defaultdict(dict)  # the handlers that stay pending
 
@@ -197,7 +200,7 @@ class RemovalHandlers:
         pending = _Notifications(self.runs, self._store, self._warn)
         for host in hosts:
             pending.carry_over(host, to_run[host])
-        derived = self._remover.derived
+        derived = self.derived
         # Hosts with `earlier` handlers have failed in them, and so are still out of service.
         outdated = derived.begin(removals, derived.hosts, () if earlier else self.rolling_plays) if derived else {}
         hosts = sorted({*hosts, *outdated})
@@ -264,7 +267,7 @@ class RemovalHandlers:
 
         `outdated` has the id of the first play in which each host repeats a task (see `derived_files`).
         """
-        runs, derived = self.runs, self._remover.derived
+        runs, derived = self.runs, self.derived
         addresses = {play for removal in removals for _, play, _ in removal.notifications.handlers}
         needs_all_plays = needs_all_plays or "" in addresses  # the play of such a handler is not known
         first = min(outdated.values(), default=math.inf)

@@ -35,7 +35,6 @@ lazy from pyplay.state.calls.direct_calls import DirectCallFailure, OpenPlay, ca
 lazy from pyplay.state.inspection.baseline_update import BaselineUpdate
 lazy from pyplay.state.inspection.scanning import Scanned
 lazy from pyplay.state.lockout.login_guard import LoginGuard
-lazy from pyplay.state.removal.execute.derived_files import DerivedFiles
 lazy from pyplay.state.removal.execute.removal_calls import RemovalCall
 
 
@@ -54,7 +53,6 @@ class Remover:
         has_run: Whether `as_run` has been called.
         waiting_hosts: The hosts whose handlers are still pending.
         open_play: During a batch, the play whose workers make the calls.
-        derived: In a prune, what repeats the tasks that have read a removed path.
         is_rollback: Whether the removals are the reverts of a rollback, and not a prune.
     """
 
@@ -83,7 +81,6 @@ class Remover:
         self.has_run = False
         self.waiting_hosts: list[str] = []
         self.open_play: OpenPlay | None = None
-        self.derived: DerivedFiles | None = None
 
     @cached_property
     def baselines(self) -> BaselineUpdate:

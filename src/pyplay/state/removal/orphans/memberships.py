@@ -56,7 +56,7 @@ def with_revocations(
             continue
         is_removed = orphan is not None and orphan.disposition is Disposition.REMOVE
         is_managed = not (orphan or entry.ended)  # a user has `ended` claims if an earlier prune left the account
-        if is_removed or not (is_managed or is_harmless(remover, entry)):
+        if is_removed or not (is_managed or is_harmless(remover.ledger, remover.rules.rule, entry)):
             continue  # the whole account is removed, or is reported as access that remains
 
         planned = _planned_claims(remover, scope, entry)

@@ -175,7 +175,11 @@ def _with_commands(remover: Remover, staying: Sequence[Removal], existing: Exist
     names the file too, which drops the file's claim and leaves it on the host.
     """
     unchanged = (kept for kept in staying if kept.entry.ownership is Ownership.OBSERVED)
-    yield from (kept for kept in unchanged if existing.has(kept.entry) or not is_harmless(remover, kept.entry))
+    yield from (
+        kept
+        for kept in unchanged
+        if existing.has(kept.entry) or not is_harmless(remover.ledger, remover.rules.rule, kept.entry)
+    )
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}
     entries_by_command = [[kept.entry] for kept in listed]
