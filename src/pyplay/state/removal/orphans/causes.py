@@ -141,7 +141,7 @@ class Causes:
         if read is None:
             return ""
         is_decisive = self._is_dropped_by_variable(entry, claim, evaluation)
-        return _change_of(coverage.portable(read), record) if is_decisive else ""
+        return _change_of(coverage.inputs.portable(read), record) if is_decisive else ""
 
     def _is_dropped_by_variable(self, entry: LedgerEntry, claim: Claim, evaluation: Evaluation) -> bool:
         """Whether the task's only variable skips the task, or is a list of packages or items that lost the resource."""

@@ -7,11 +7,9 @@ since? `evidence.ruling_on` decides from the answers whether the file may go.
 One `PlanCoverage` serves all claims of a plan. It computes each answer on demand, since most plans drop nothing.
 """
 
-from collections.abc import Callable
-from functools import cached_property, partial
+from functools import cache, cached_property
 from pathlib import Path
 
-from pyplay.base.source.read_log import Read
 from pyplay.base.source.shapes import ModuleOptions
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
@@ -41,14 +39,14 @@ class PlanCoverage:
         self._remover = remover
         self._trace = trace
         self._git = git
-        # The rest are caches.
-        self._missing_inputs: dict[tuple[ReadRecord | None, str], MissingInputs] = {}
-        self._tasks_with_doubts: dict[MissingInputs, UncertainTasks] = {}
-        self._remaining_doubts: dict[tuple[MissingInputs, frozenset[Evaluation]], RemainingDoubts] = {}
+        self._limit = Reason.LIMITED if remover.hosts.is_limited else ""
         self._digests: dict[str, str] = {}  # of the tasks, by address
-        self._steps: dict[str, dict[str, list[Step]]] = {}  # by host
-        self._existing: dict[str, dict[ResourceId, list[tuple[str, Resource]]]] = {}  # by host
-        self._reached: dict[str, tuple[set[str], set[str]]] = {}  # by host
+        # Many claims ask the same questions, so each is answered once.
+        self.steps_by_address = cache(self._steps_by_address)
+        self.reached = cache(self._reached)
+        self._existing = cache(self._found_existing)
+        self._uncertain = cache(self._find_uncertain)
+        self._remaining = cache(self._find_remaining)
 
     def arguments_of(self, claim: Claim) -> ModuleOptions:
         """Return the arguments of the call that has made `claim`, or none if they cannot be decrypted."""
@@ -68,7 +66,8 @@ class PlanCoverage:
         return {stable_address(task.address) for task in self.loaded.tasks if asks_for_replacement(task)}
 
     @cached_property
-    def _comparison(self) -> InputComparison:
+    def inputs(self) -> InputComparison:
+        """What the plan has read, for comparison with earlier applies."""
         return InputComparison(self._remover.project, self._remover.ledger, self._trace, self._git)
 
     def tasks_with_doubts(self, record: ReadRecord | None = None, sources: str = "") -> UncertainTasks:
@@ -77,31 +76,20 @@ class PlanCoverage:
         That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
         `sources` is the digest of its inventory sources.
         """
-        missing_inputs = self._missing(record, sources)
-        if missing_inputs not in self._tasks_with_doubts:
-            self._tasks_with_doubts[missing_inputs] = self._with_plan(UncertainTasks, missing_inputs)
-        return self._tasks_with_doubts[missing_inputs]
+        return self._uncertain(self.inputs.missing_inputs(record, sources))
+
+    def _find_uncertain(self, missing: MissingInputs) -> UncertainTasks:
+        return UncertainTasks(self._remover.project, self.plan, self._trace, self.loaded, missing, limit=self._limit)
 
     def remaining_doubts(
         self, record: ReadRecord | None, sources: str, new_omissions: frozenset[Evaluation]
     ) -> RemainingDoubts:
         """Like `tasks_with_doubts`, with only the doubts that no experiment settles. See `RemainingDoubts`."""
-        missing_inputs = self._missing(record, sources)
-        key = missing_inputs, new_omissions
-        if key not in self._remaining_doubts:
-            create = partial(RemainingDoubts, new_omissions=new_omissions)
-            self._remaining_doubts[key] = self._with_plan(create, missing_inputs)
-        return self._remaining_doubts[key]
+        return self._remaining(self.inputs.missing_inputs(record, sources), new_omissions)
 
-    def _missing(self, record: ReadRecord | None, sources: str) -> MissingInputs:
-        if (record, sources) not in self._missing_inputs:
-            self._missing_inputs[record, sources] = self._comparison.missing_inputs(record, sources)
-        return self._missing_inputs[record, sources]
-
-    def _with_plan[T](self, create: Callable[..., T], missing: MissingInputs) -> T:
-        """Call `create`, the constructor of `UncertainTasks` or a subclass, with the arguments for this plan."""
-        limit = Reason.LIMITED if self._remover.hosts.is_limited else ""
-        return create(self._remover.project, self.plan, self._trace, self.loaded, missing_inputs=missing, limit=limit)
+    def _find_remaining(self, missing: MissingInputs, new_omissions: frozenset[Evaluation]) -> RemainingDoubts:
+        of_plan = self._remover.project, self.plan, self._trace, self.loaded
+        return RemainingDoubts(*of_plan, missing, limit=self._limit, new_omissions=new_omissions)
 
     def existed(self, address: str, record: ReadRecord) -> bool:
         """Whether the run of `record` had the task that is now at `address`."""
@@ -134,23 +122,20 @@ class PlanCoverage:
         empty = (role for role in self.loaded.roles if not any(Path(role.path).glob("[!.]*")))
         return next((f"the directory of the role {role.name} is empty" for role in empty), "")
 
-    def steps_by_address(self, host: str) -> dict[str, list[Step]]:
+    def _steps_by_address(self, host: str) -> dict[str, list[Step]]:
         """Return the steps of `host`, by the address of their task."""
-        if host not in self._steps:
-            self._steps[host] = {}
-            for step in self.plan.hosts.get(host, HostPlan()).steps:
-                self._steps[host].setdefault(step.address, []).append(step)
-        return self._steps[host]
+        steps: dict[str, list[Step]] = {}
+        for step in self.plan.hosts.get(host, HostPlan()).steps:
+            steps.setdefault(step.address, []).append(step)
+        return steps
 
-    def reached(self, host: str) -> tuple[set[str], set[str]]:
+    def _reached(self, host: str) -> tuple[set[str], set[str]]:
         """Return the stable addresses of the tasks that `host` has evaluated, and the addresses that it has entered.
 
         The second set also has the plays, roles, includes and included files around those tasks.
         """
-        if host not in self._reached:
-            addresses = self._trace.by_host.get(host, {})
-            self._reached[host] = set(map(stable_address, addresses)), entered_by(addresses)
-        return self._reached[host]
+        addresses = self._trace.by_host.get(host, {})
+        return set(map(stable_address, addresses)), entered_by(addresses)
 
     @cached_property
     def _evaluated_once(self) -> set[str]:
@@ -182,7 +167,7 @@ class PlanCoverage:
         whether they are one server. Their buckets are known to differ only if pyplay had to create the second one.
         """
         is_at_endpoint = entry.key.scope != claim.machine
-        for scope, resource in self._found_existing(claim.host).get(entry.key.id, ()):
+        for scope, resource in self._existing(claim.host).get(entry.key.id, ()):
             if scope != entry.key.scope and (is_at_endpoint or resource.endpoint):
                 key = Key(scope, *resource.id)
                 other = self._remover.ledger.find([key]).get(key)
@@ -192,13 +177,12 @@ class PlanCoverage:
 
     def _found_existing(self, host: str) -> dict[ResourceId, list[tuple[str, Resource]]]:
         """Return the resources that the steps of `host` declare and need not create, each with its scope."""
-        if host not in self._existing:
-            existing = self._existing[host] = {}
-            for step in self.plan.hosts.get(host, HostPlan()).steps:
-                for resource in step.managed:
-                    if resource.after is not None and resource.change is not Change.CREATE:
-                        existing.setdefault(resource.id, []).append((key_of(host, step, resource).scope, resource))
-        return self._existing[host]
+        existing: dict[ResourceId, list[tuple[str, Resource]]] = {}
+        for step in self.plan.hosts.get(host, HostPlan()).steps:
+            for resource in step.managed:
+                if resource.after is not None and resource.change is not Change.CREATE:
+                    existing.setdefault(resource.id, []).append((key_of(host, step, resource).scope, resource))
+        return existing
 
     def _deciding_address(self, claim: Claim) -> str:
         """Return the stable address of the task of `claim`, or of the include around it that the host did not enter.
@@ -220,10 +204,6 @@ class PlanCoverage:
         """Return how the host has evaluated the task of `claim`, or the include that has kept it from that task."""
         evaluations = self._trace.by_host.get(claim.host, {})
         return evaluations.get(claim.address) or evaluations.get(self._deciding_address(claim))
-
-    def portable(self, read: Read) -> Read:
-        """Return a `read` of the plan as a read record would have it, with paths relative to the project."""
-        return self._comparison.portable(read)
 
     def evidence(self, entry: LedgerEntry, claim: Claim, doubt: str) -> Evidence:
         """Return what the plan knows about the task of `claim`. `doubt` is one that the caller has found, or ""."""

@@ -9,6 +9,7 @@ are logged during evaluation (`base.source.read_log`); no template's text is sea
 """
 
 from collections.abc import Iterable
+from functools import cache
 
 from pyplay.base.dataclass import replace
 from pyplay.base.source import read_log
@@ -68,7 +69,7 @@ class Doubts:
         self._limit = limit
         self._facts = trace.facts
         self._missing_inputs = dict(missing_inputs.state if counts_state else ()) | dict(missing_inputs.reads)
-        self._limited_plays: dict[int, bool] = {}  # the results of `_is_limited`, by play id
+        self._is_limited = cache(self._has_excluded_host)
         self.all_variables = missing_inputs.inventory
         self.groups = missing_inputs.inventory
         self.regrouping = ""
@@ -140,11 +141,9 @@ class Doubts:
         is_absent_fact = not read.source and read.name.startswith(_FACT_PREFIXES) and name not in FALLBACKS
         return read.source == read_log.FACT or is_absent_fact or name in self._facts
 
-    def _is_limited(self, play: Play) -> bool:
+    def _has_excluded_host(self, play: Play) -> bool:
         """Whether `--limit` excludes a host that `play` would have."""
-        if play.id not in self._limited_plays:
-            analyses = analyses_of(self._project, [play])
-            unlimited = replace(analyses, options=replace(analyses.options, limit=None))
-            hosts = analyses.hosts(play)  # empty if they are known only at run time
-            self._limited_plays[play.id] = not hosts or hosts != unlimited.hosts(play)
-        return self._limited_plays[play.id]
+        analyses = analyses_of(self._project, [play])
+        unlimited = replace(analyses, options=replace(analyses.options, limit=None))
+        hosts = analyses.hosts(play)  # empty if they are known only at run time
+        return not hosts or hosts != unlimited.hosts(play)

@@ -11,9 +11,9 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
-from functools import cached_property
+from functools import cache, cached_property
 from typing import NamedTuple
 
 from pyplay.base.state import is_before
@@ -27,10 +27,8 @@ from pyplay.state.plan.model.reports import reports_of
 from pyplay.state.plan.model.steps import Expectation, HostPlan, Plan, Step, Verdict
 from pyplay.state.recording.api import runs_by_stack
 from pyplay.state.removal.orphans.trace import Evaluation, Trace
-from pyplay.state.removal.orphans.uncertain_tasks import TaskWithDoubt, doubt_of_step
 lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
 lazy from pyplay.state.removal.orphans.possible_owners import PossibleOwners
-lazy from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
 
 NO_KEY = ("", "[]")  # the `Step.key` of a loop item that is hidden or has no name
 
@@ -58,7 +56,7 @@ class Experiment:
         self._coverage = coverage
         self._trace = trace
         self._ledger = ledger
-        self._results: dict[str, tuple[Mapping[str, RevisionResult], frozenset[Evaluation]]] = {}  # by revision
+        self._result_for = cache(self._plan_revision)
 
     def settles(self, owners: PossibleOwners, entry: LedgerEntry, claim: Claim, groups: AbstractSet[str]) -> bool:
         """Whether the earlier revision declares the resource of `claim`, and the current one surely does not.
@@ -88,20 +86,18 @@ class Experiment:
         """The applies that have a revision, newest first."""
         return [run for run in reversed(runs_by_stack(self._ledger).get(self._coverage.stack, ())) if run.revision]
 
-    def _result_for(self, revision: str) -> tuple[Mapping[str, RevisionResult], frozenset[Evaluation]]:
+    def _plan_revision(self, revision: str) -> tuple[Mapping[str, RevisionResult], frozenset[Evaluation]]:
         """Return what `revision` declares on each host, and the current evaluations that omit more than it does."""
-        if revision not in self._results:
-            by_host: dict[str, RevisionResult] = {}
-            if plan_revision := self._trace.plan_revision:
-                by_host = plan_revision(revision, self._coverage.plan.hosts, self._summary) or by_host
-            new_omissions = frozenset(
-                evaluation
-                for host, earlier in by_host.items()
-                for address, evaluation in self._trace.by_host.get(host, {}).items()
-                if not _omissions(evaluation) <= earlier.omissions.get(address, Counter())
-            )
-            self._results[revision] = by_host, new_omissions
-        return self._results[revision]
+        by_host: dict[str, RevisionResult] = {}
+        if plan_revision := self._trace.plan_revision:
+            by_host = plan_revision(revision, self._coverage.plan.hosts, self._summary) or by_host
+        new_omissions = frozenset(
+            evaluation
+            for host, earlier in by_host.items()
+            for address, evaluation in self._trace.by_host.get(host, {}).items()
+            if not _omissions(evaluation) <= earlier.omissions.get(address, Counter())
+        )
+        return by_host, new_omissions
 
     def _summary(self, plan: Plan, trace: Trace) -> dict[str, RevisionResult]:
         """Return the declarations of the `plan` of a revision, by host."""
@@ -149,7 +145,7 @@ class Experiment:
             input_steps = (step for step in steps if step.address in remaining.findings[evaluation])
             if any(_looks_at(step, entry.key.identity) for step in input_steps):
                 return True
-        doubted = _tasks_with_doubt(remaining, claim, steps)
+        doubted = (task for task in remaining.of(claim.host) if not _has_known_resources(task.step, claim))
         tasks = (task for task in doubted if not _is_other_item(task.step, entry, claim, earlier))
         return owners.is_among(tasks, entry, claim)
 
@@ -167,16 +163,11 @@ def _omissions(evaluation: Evaluation) -> Counter[str]:
     return omissions
 
 
-def _tasks_with_doubt(remaining: RemainingDoubts, claim: Claim, steps: Iterable[Step]) -> Iterator[TaskWithDoubt]:
-    """Yield the tasks of the host of `claim` that keep their doubt, and those of its `steps` that do."""
-    yield from remaining.from_task_text(claim.host)
-    for step in steps:
-        # A loop item of the claim's module may report no resource because it only changes a setting, such as the log
-        # level of `ufw`. That is no doubt.
-        is_item = (step.key or step.keywords.is_private_item) and step.action == claim.action
-        is_setting = is_item and step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION)
-        if (doubt := doubt_of_step(step)) and not (is_setting or step.outlook.declared):
-            yield TaskWithDoubt(step, doubt)
+def _has_known_resources(step: Step, claim: Claim) -> bool:
+    """Whether `step` has a preview, or is an item that only changes a setting, such as the log level of `ufw`."""
+    is_item = (step.key or step.keywords.is_private_item) and step.action == claim.action
+    is_setting = is_item and step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION)
+    return bool(is_setting or step.outlook.declared)
 
 
 def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: RevisionResult | None) -> bool:

@@ -95,12 +95,13 @@ class InputComparison:
                 self._state_doubts[read] = doubt
         options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
         self._extra_files = {self.portable(read).name for read in options}  # each `@FILE` that `-e` names now
+        self.missing_inputs = cache(self._missing_inputs)
 
     def portable(self, read: Read) -> Read:
         """Return `read` with its paths relative to the project."""
         return portable(read, self._project, self._root)
 
-    def missing_inputs(self, record: ReadRecord | None, inventory_sources: str) -> MissingInputs:
+    def _missing_inputs(self, record: ReadRecord | None, inventory_sources: str) -> MissingInputs:
         """Return what is missing compared with the apply of `record`, whose inventory `inventory_sources` identify."""
         # `commit` is this checkout's counterpart of that apply's commit. A file deleted since then is not missing.
         commit = self._git.counterpart(record.checkout) if record else ""

@@ -14,8 +14,7 @@ host. If both revisions skip the same task or loop item, that casts no doubt on 
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable
-from functools import partial
+from collections.abc import Callable, Collection, Iterable
 from typing import Any
 
 from pyplay.base.source.read_log import LOOP_ITEM, STATE, VARIABLE, Read
@@ -50,32 +49,22 @@ class RemainingDoubts(UncertainTasks):
         self.withheld: set[Evaluation] = set()
         super().__init__(*args, **options)
 
-    def _add(self, evaluation: Evaluation) -> None:
-        """Store the doubt of `evaluation`. It spreads only if an input is missing, or the omission is new."""
-        task = evaluation.task
-        doubts = self._doubts
-        play = self._loader.plays[task.play_id]
+    def _doubt_of(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> str:
+        """Return the doubt of `evaluation`. It spreads only if an input is missing, or the omission is new."""
         self._follow_state(evaluation)
-        earlier_doubt = doubts.about(evaluation.vars_files, play)
-        doubt_about = partial(doubts.about, play=play, earlier_doubt=earlier_doubt, has_facts=evaluation.has_facts)
         # First find only the doubt from missing inputs. `_is_withheld` deals with failures.
-        doubt = self._doubt_of(evaluation._replace(unfinished=None), doubt_about)
-        spreads = bool(doubt)
-        if self._is_withheld(evaluation):
-            self.withheld.add(evaluation)
-            is_new = evaluation in self._new_omissions
-            spreads = spreads or is_new
-            # If both revisions skip the same loop items, the task keeps no doubt about its other items.
-            if is_new or not evaluation.skipped_items or evaluation.unfinished is Verdict.FAILURE:
-                doubt = _WITHHELD
-            if is_new and evaluation.unfinished is Verdict.FAILURE:
-                doubts.all_variables = doubt
-        self._doubt_by_evaluation[evaluation] = doubt
-        self._earlier.add(task)
-        if spreads:
-            self._spread(evaluation, doubt)
-        elif not doubt:
-            self._doubt_fallbacks(evaluation, doubt_about)
+        doubt = super()._doubt_of(evaluation._replace(unfinished=None), doubt_about)
+        if not self._is_withheld(evaluation):
+            return doubt
+        self.withheld.add(evaluation)
+        is_new = evaluation in self._new_omissions
+        has_failed = evaluation.unfinished is Verdict.FAILURE
+        if is_new and has_failed:
+            self._doubts.all_variables = _WITHHELD
+        if not (is_new or doubt):
+            self._contained.add(evaluation)
+        # If both revisions skip the same loop items, the task keeps no doubt about its other items.
+        return _WITHHELD if is_new or has_failed or not evaluation.skipped_items else doubt
 
     def is_decision(self, evaluation: Evaluation) -> bool:
         """Whether all that `evaluation` omits follows from complete configuration."""

@@ -12,7 +12,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator
 from fnmatch import fnmatchcase
-from functools import cached_property
+from functools import cache, cached_property
 
 from pyplay.base.source.booleans import read_boolean
 from pyplay.language.playbook.action_table import traits_of
@@ -50,7 +50,7 @@ class ScopeClaims:
         self._entries = entries
         self.stack = coverage.stack
         self.owners = PossibleOwners(coverage, entries)
-        self._addresses: dict[str, set[str]] = {}  # by host
+        self._planned_addresses = cache(lambda host: set(map(stable_address, coverage.steps_by_address(host))))
         self._claimed_by_others: dict[tuple[Key, str, str], bool] = {}  # by resource, stack and host
         self._settled: dict[tuple[Key, int], bool] = {}  # by resource and `Claim.order`
         self._hosts = tuple(hosts)
@@ -67,25 +67,17 @@ class ScopeClaims:
         ]
         # The claims that an apply of the plan would make.
         self._planned_claims = {(resource.id, host, step.address, step.key) for host, step, resource in self._managed}
-        self._managed_ids = {resource.id for _, _, resource in self._managed}
-        self._with_protect_rule = {
-            resource.id for _, step, resource in self._managed if PREVENT_DESTROY in step.lifecycle
-        }
+        self._steps_by_resource: defaultdict[ResourceId, list[tuple[str, Step]]] = defaultdict(list)
+        for host, step, resource in self._managed:
+            self._steps_by_resource[resource.id].append((host, step))
 
     def manages(self, entry: LedgerEntry) -> bool:
         """Whether a step manages the resource of `entry`."""
-        return entry.key.id in self._managed_ids
+        return entry.key.id in self._steps_by_resource
 
     def steps_for(self, entry: LedgerEntry) -> list[tuple[str, Step]]:
         """Return the steps that manage the resource of `entry`, each with its host."""
         return self._steps_by_resource.get(entry.key.id, [])
-
-    @cached_property
-    def _steps_by_resource(self) -> dict[ResourceId, list[tuple[str, Step]]]:
-        steps: defaultdict[ResourceId, list[tuple[str, Step]]] = defaultdict(list)
-        for host, step, resource in self._managed:
-            steps[resource.id].append((host, step))
-        return steps
 
     def is_taken_over(self, claim: Claim) -> bool:
         """Whether a new task manages a resource that the task of `claim` has managed, as after a rename."""
@@ -100,10 +92,6 @@ class ScopeClaims:
             if current - recorded:
                 tasks |= recorded - current
         return tasks
-
-    def has_ended_claims(self) -> bool:
-        """Whether any claim in the scope has ended."""
-        return any(self.ends(entry, claim) for entry in self._entries for claim in entry.claims)
 
     @cached_property
     def planned(self) -> PlannedResources:
@@ -167,7 +155,9 @@ class ScopeClaims:
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
             return None
         # The recorded task had `prevent_destroy`, and no planned task states that rule for the resource.
-        has_lost_rule = claim.lifecycle.get(PREVENT_DESTROY) and name not in self._with_protect_rule
+        has_lost_rule = claim.lifecycle.get(PREVENT_DESTROY) and not any(
+            PREVENT_DESTROY in step.lifecycle for _, step in self.steps_for(entry)
+        )
         if has_lost_rule and self._is_managed_elsewhere(entry, claim):
             return None  # the resource stays anyway, and dropping this claim would silently lift its protection
         # An implied claim whose `along` is complete, as explained above.
@@ -234,11 +224,6 @@ class ScopeClaims:
             without_rule = (other for other in others if not other.lifecycle.get(PREVENT_DESTROY))
             self._claimed_by_others[key] = any(other.present for other in without_rule)
         return entry.key.id in self.planned.resources or self._claimed_by_others[key]
-
-    def _planned_addresses(self, host: str) -> set[str]:
-        if host not in self._addresses:
-            self._addresses[host] = set(map(stable_address, self._coverage.steps_by_address(host)))
-        return self._addresses[host]
 
 
 class _UsedResources:

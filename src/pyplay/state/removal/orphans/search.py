@@ -15,7 +15,6 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Claim, LedgerEntry, Ownership
 from pyplay.ledger.prefetch import each_scope
 from pyplay.ledger.selection import Entries
-from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.basis import hosts_by_scope, planned_hosts
 from pyplay.state.plan.model.removals import Advice, Disposition, Orphans, Removal
 from pyplay.state.plan.model.steps import Basis, Plan, Verdict
@@ -58,7 +57,7 @@ def search_ledger(
     causes = None  # finds out why each orphan is no longer declared; made for the first orphan
     # The pre-existing resources that the user has named for removal, with `--prune-existing` or its setting.
     existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
-    experiment = cache(partial(_new_experiment, coverage, trace, ledger))
+    experiment = cache(lambda: Experiment(coverage, trace, ledger))
 
     def is_requested(entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the options select a resource that an earlier prune has left."""
@@ -116,10 +115,6 @@ def search_ledger(
     return with_commands(orphans, project.request, basis.stack), kept_for_doubt
 
 
-def _new_experiment(coverage: PlanCoverage, trace: Trace, ledger: Ledger) -> Experiment:
-    return Experiment(coverage, trace, ledger)
-
-
 def _covered_scopes(remover: Remover, stack: str, acted_on: Collection[str]) -> set[str]:
     """Return the scopes of `stack`, without the hosts outside `--limit` on which only their own tasks have claims."""
     scopes = set(remover.ledger.scopes(stack))
@@ -135,7 +130,7 @@ def _removals_in_scope(
     """Return the removals for the ended claims among `entries`, and the group memberships that are not revoked."""
     project = remover.project
     decided: list[Removal] = []
-    if in_scope.has_ended_claims():
+    if any(in_scope.ends(entry, claim) for entry in entries for claim in entry.claims):
         decided = decide(
             entries,
             in_scope.ends,

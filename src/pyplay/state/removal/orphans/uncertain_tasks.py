@@ -16,7 +16,7 @@ made from its text: for `dest: "/etc/{{ item }}.conf"`, a step whose `dest` ends
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from functools import partial
+from functools import cache, partial
 from typing import Any, NamedTuple
 
 from pyplay.base.dataclass import replace
@@ -87,8 +87,8 @@ class UncertainTasks:
         plan: Plan,
         trace: Trace,
         loaded: LoadedTasks,
-        *,
         missing_inputs: MissingInputs,
+        *,
         limit: str,
     ) -> None:
         self._loader = project.loader
@@ -104,14 +104,13 @@ class UncertainTasks:
         self.missing_tasks = doubts.about_sources(loaded.reads) or _doubt_about_imports(loaded)
         doubts.all_variables = doubts.all_variables or self.missing_tasks
         self._includes = IncludeReader(project)
-
-        # Caches, filled on demand by `of` and `from_task_text`.
-        self._by_host: dict[str, list[TaskWithDoubt]] = {}
-        self._by_candidate: dict[_Candidate, list[TaskWithDoubt]] = {}
+        self.of = cache(self._find)
+        self._with_included = cache(self._find_included)  # hosts share the result
 
         # Filled by `_follow_run`, below.
         self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._doubt_by_evaluation: dict[Evaluation, str] = {}
+        self._contained: set[Evaluation] = set()  # those whose doubt does not spread
 
         self._evaluated = {evaluation.task for evaluation in trace.evaluations}
         # The trace has a meta task only if that has ended a host, a role or a play.
@@ -134,24 +133,19 @@ class UncertainTasks:
     def _follow_run(self, project: Project) -> None:
         """Add the plays and evaluations in the order of the run, since each casts doubt only on what comes after it."""
         plays = list(self._loader.plays.values())
-
-        def add_next_play() -> None:
-            play = plays.pop(0)
-            self._add_play(play, project.reads.parts.get(("hosts", play.id), ()))
-
         for evaluation in self._trace.evaluations:
             while plays and plays[0].id <= evaluation.task.play_id:
-                add_next_play()
+                self._add_play(plays.pop(0), project)
             self._add(evaluation)
-        while plays:
-            add_next_play()
+        for play in plays:
+            self._add_play(play, project)
 
-    def _add_play(self, play: Play, pattern: Iterable[Read]) -> None:
-        """Doubt the hosts of `play` if the reads of its `pattern` have a doubt, as in `hosts: "{{ targets }}"`.
+    def _add_play(self, play: Play, project: Project) -> None:
+        """Doubt the hosts of `play` if the reads of its pattern have a doubt, as in `hosts: "{{ targets }}"`.
 
         A host that the play misses also misses the variables that its tasks set.
         """
-        doubt = self._doubts.about(pattern, play)
+        doubt = self._doubts.about(project.reads.parts.get(("hosts", play.id), ()), play)
         self._doubts.patterns[play.id] = self._doubts.groups or doubt
         if doubt:
             self._pass_on((task for task in self._loaded.tasks if task.play_id == play.id), doubt)
@@ -183,15 +177,16 @@ class UncertainTasks:
         task = evaluation.task
         doubts = self._doubts
         play = self._loader.plays[task.play_id]
-        earlier_doubt = evaluation.earlier_doubt or doubts.about(evaluation.vars_files, play)
+        failure = evaluation.earlier_doubt if self.counts_state else ""
+        earlier_doubt = failure or doubts.about(evaluation.vars_files, play)
         doubt_about = partial(doubts.about, play=play, earlier_doubt=earlier_doubt, has_facts=evaluation.has_facts)
         doubt = self._doubt_of(evaluation, doubt_about)
         self._doubt_by_evaluation[evaluation] = doubt
         self._earlier.add(task)
-        if doubt:
-            self._spread(evaluation, doubt)
-        else:
+        if not doubt:
             self._doubt_fallbacks(evaluation, doubt_about)
+        elif evaluation not in self._contained:
+            self._spread(evaluation, doubt)
 
     def _doubt_fallbacks(self, evaluation: Evaluation, doubt_about: Callable[[Iterable[Read]], str]) -> None:
         """If an include may have run only because an input is missing, doubt the variables that its tasks set.
@@ -273,40 +268,33 @@ class UncertainTasks:
         false_conditions = evaluation.reads.false_conditions
         return (read for condition, read in self._recorded_conditions if condition in false_conditions)
 
-    def of(self, host: str) -> list[TaskWithDoubt]:
+    def _find(self, host: str) -> list[TaskWithDoubt]:
         """Return the tasks that have a doubt on `host`. A task may be listed several times."""
-        if host not in self._by_host:
-            self._by_host[host] = list(self._find(host))
-        return self._by_host[host]
-
-    def _find(self, host: str) -> Iterator[TaskWithDoubt]:
-        for step in self._plan.hosts.get(host, HostPlan()).steps:
-            if doubt := doubt_of_step(step):
-                yield TaskWithDoubt(step, doubt)
-        yield from self.from_task_text(host)
+        steps = self._plan.hosts.get(host, HostPlan()).steps
+        from_steps = (TaskWithDoubt(step, doubt) for step in steps if (doubt := _doubt_of_step(step)))
+        return [*from_steps, *self.from_task_text(host)]
 
     def from_task_text(self, host: str) -> Iterator[TaskWithDoubt]:
         """Yield each task with a doubt on `host`, and those that it may include, with steps made from their text."""
-        for candidate in self._candidates(host):
-            task, doubt, has_run = candidate
+        for task, doubt, has_run in self._candidates(host):
             if not doubt:
                 continue
             # The tasks that this include has loaded are known. But it might have chosen another file.
             if has_run and task.loop is None and task.kind in INCLUDES:
                 yield TaskWithDoubt(_step_from_text(task), doubt, is_unread=True, may_choose_other_file=True)
-                continue
-            if candidate not in self._by_candidate:
-                self._by_candidate[candidate] = list(self._with_included(task, doubt, has_run=has_run))
-            yield from self._by_candidate[candidate]
+            elif task in self._loaded.handlers:
+                yield TaskWithDoubt(replace(_step_from_text(task), keywords=TaskKeywords(handler=True)), doubt)
+            else:
+                yield from self._with_included(task, doubt, "" if has_run else task.address)
 
-    def _with_included(self, task: Task, doubt: str, *, has_run: bool) -> Iterator[TaskWithDoubt]:
-        """Yield `task` and the tasks that it includes, all with `doubt`."""
-        if task in self._loaded.handlers:
-            yield TaskWithDoubt(replace(_step_from_text(task), keywords=TaskKeywords(handler=True)), doubt)
-            return
-        for inner, is_unread in self._includes.with_included(task):
-            skipped_include = "" if inner is task or has_run else task.address
-            yield TaskWithDoubt(_step_from_text(inner), doubt, is_unread, skipped_include=skipped_include)
+    def _find_included(self, task: Task, doubt: str, skipped_include: str) -> list[TaskWithDoubt]:
+        """Return `task` and the tasks that it includes, all with `doubt`."""
+        return [
+            TaskWithDoubt(
+                _step_from_text(inner), doubt, is_unread, skipped_include=skipped_include if inner is not task else ""
+            )
+            for inner, is_unread in self._includes.with_included(task)
+        ]
 
     def _candidates(self, host: str) -> Iterator[_Candidate]:
         """Yield the tasks that may have a doubt on `host`: first those that it has evaluated, and then the others."""
@@ -376,7 +364,7 @@ def _role_use(task: Task) -> Any:
     return task.play_id, task.origin, task.role.identity, task.include_params and task.address
 
 
-def doubt_of_step(step: Step) -> str:
+def _doubt_of_step(step: Step) -> str:
     """Return why `step` may manage more than it shows, or ""."""
     if step.verdict in _UNFINISHED:
         return _UNFINISHED[step.verdict]
