@@ -293,6 +293,7 @@ def test_the_doubt_stays_without_the_revision(pyplay):
     configure(pyplay, people=["ann"])
     drop_revisions(pyplay)
     check(judged(pyplay, "-ia,"), {"bob": DOUBT})
+    assert "settles no doubt about orphans: it is not stored" in pyplay("plan", "site.yml", "-clocal", "-ia,", "-v").err
 
 
 @pytest.mark.full
@@ -314,4 +315,6 @@ def test_the_secrets_of_a_revision_stay_hidden(pyplay):
     assert (done.code, "1 to remove" in done.out) == (0, True)
     assert "canary" not in done.out + done.err
     encrypt("second password", "another token")
+    done = pyplay("plan", "site.yml", "-clocal", "--prune", "-v", *options)
+    assert "settles no doubt about orphans: it fails with error[" in done.err
     check(judged(pyplay, *options), {"bob": DOUBT})

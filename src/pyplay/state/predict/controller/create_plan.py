@@ -350,7 +350,10 @@ class _LedgerPlanning:
             hosts_on_same_machine = {host: plan.hosts[host] for host in plan.hosts.keys() - moved}
             return summarize(replace(plan, hosts=hosts_on_same_machine), trace)
 
-        return with_revision(self._project, root, name, hosts, make_plan)
+        summary, reason = with_revision(self._project, root, name, hosts, make_plan)
+        if reason and self._project.options.verbosity:
+            self._console.remark(f"The earlier revision {name[:12]} settles no doubt about orphans: {reason}.")
+        return summary
 
     def _replaced_machines(self) -> tuple[set[str], tuple[str, ...]]:
         """Return the hosts that are certainly another machine than the ledger describes, and all that may be.

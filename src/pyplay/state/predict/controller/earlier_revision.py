@@ -7,6 +7,7 @@ hosts with the options and passwords of the current command.
 import os
 import pickle
 import signal
+import traceback
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from pathlib import Path
@@ -14,6 +15,7 @@ from typing import Any
 
 from pyplay.base.config.settings import load_settings
 from pyplay.base.dataclass import replace
+from pyplay.base.diagnostics.errors import AuthorError
 from pyplay.base.fork_safety import fork
 from pyplay.base.source import inputs
 from pyplay.language.inventory.patterns import HostNames
@@ -33,10 +35,10 @@ _OPTIONS_OF_REVISION = ("playbooks", "inventory", "extra_vars", "module_path", "
 
 def with_revision[T](
     project: Project, root: str, name: str, hosts: Collection[str], work: Callable[[Project, Console, Ledger], T]
-) -> T | None:
+) -> tuple[T | None, str]:
     """Call `work` with the revision `name`, as if it were checked out at `root`, limited to `hosts`.
 
-    Return its result. Return None if the revision equals the current `project` or cannot be read, or if `work` fails.
+    Return its result and "", or else None and the reason why there is no result.
     """
     reader, writer = os.pipe()
     if (pid := fork()) == 0:
@@ -44,9 +46,10 @@ def with_revision[T](
             null = os.open(os.devnull, os.O_RDWR)
             for descriptor in range(3):  # stdin, stdout and stderr
                 os.dup2(null, descriptor)
-            result = None
-            with suppress(Exception):  # an old revision may fail in any way, as when its vault password has changed
+            try:
                 result = _run_in_child(project, root, name, hosts, work)
+            except Exception as error:  # noqa: BLE001  # an old revision may fail in any way
+                result = None, _describe(error)
             with os.fdopen(writer, "wb") as pipe:
                 pickle.dump(result, pipe)
         finally:
@@ -55,8 +58,8 @@ def with_revision[T](
     try:
         with os.fdopen(reader, "rb") as pipe:
             return pickle.load(pipe)  # noqa: S301  # our own process has written it
-    except EOFError, pickle.UnpicklingError:  # it was killed
-        return None
+    except EOFError, pickle.UnpicklingError:
+        return None, "its process ended without a result"
     except BaseException:
         os.kill(pid, signal.SIGTERM)
         raise
@@ -64,14 +67,25 @@ def with_revision[T](
         os.waitpid(pid, 0)
 
 
+def _describe(error: Exception) -> str:
+    """Return the kind and location of `error`. Its message may quote a secret that only the revision has."""
+    if isinstance(error, AuthorError):
+        first = error.diagnostics[0]
+        return f"it fails with error[{first.code}]" + (f" at {first.origin}" if first.origin else "")
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    return f"it fails with {type(error).__name__} at {frame.filename}:{frame.lineno}"
+
+
 def _run_in_child[T](
     current: Project, root: str, name: str, hosts: Collection[str], work: Callable[[Project, Console, Ledger], T]
-) -> T | None:
+) -> tuple[T | None, str]:
     ledger = open_ledger(current)  # the parent's connection cannot be shared
     stored = load_revision(ledger, name)
     revision = stored and Revision.unpacked(stored).moved_to(root)
-    if not revision or _is_current(revision, current.request.options()):
-        return None
+    if not revision:
+        return None, "it is not stored, or cannot be read"
+    if _is_current(revision, current.request.options()):
+        return None, "it equals the current project"
     os.chdir(revision.snapshot.directory)
     options = {option: revision.options[option] for option in _OPTIONS_OF_REVISION}
     request = replace(current.request, **options, limit=HostNames(",".join(hosts)), flush_cache=False, verbose=0)
@@ -81,7 +95,7 @@ def _run_in_child[T](
         settings = load_settings(inputs.environ(), inputs.getcwd()).changed(log_path=None)
         project, console = open_quietly(request, Caller(settings=settings), earlier=current)
         project.playbooks = project.load_plays()
-        return work(project, console, ledger)
+        return work(project, console, ledger), ""
 
 
 def _is_current(revision: Revision, options: dict[str, Any]) -> bool:
