@@ -8,7 +8,6 @@ For the apply's side, see `apply.controller.changed_variables`.
 """
 
 import posixpath
-import re
 
 from pyplay.base.source import inputs
 from pyplay.base.source.shapes import ModuleOptions
@@ -18,7 +17,7 @@ from pyplay.language.templating.scope import Scope, unwrapped
 from pyplay.language.templating.unknowns.value import Unknown
 from pyplay.language.variables.scope import VariableScope
 from pyplay.state.plan.model.forecast import first_cause
-from pyplay.state.plan.model.values import to_stored
+from pyplay.state.plan.model.words import words_in
 from pyplay.state.predict.worker.controller_files import ControllerFiles
 from pyplay.state.predict.worker.noted_texts import NotedTexts
 lazy from pyplay.state.predict.worker.forecast_log import ForecastLog
@@ -35,7 +34,8 @@ class VariableFiles:
 
     def add_command(self, task: str, args: ModuleOptions) -> None:
         """Note the words of a command that `task` runs on the controller. Each may be the name of a file."""
-        self._command_words.add(task, re.findall(r"[\w.-]+", str(to_stored(args))))
+        words = words_in(list(args.values()))
+        self._command_words.add(task, sorted({name for word in words for name in word.split("/") if name}))
 
     def writer(self, play: Play) -> str:
         """Return a task that may write a file from which the hosts of `play` get variables, or ""."""
