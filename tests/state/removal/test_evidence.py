@@ -24,10 +24,17 @@ from pyplay.state.removal.orphans.evidence import Evidence, Reason, ruling_on
         (Evidence(doubt="missing", task_exists=False), False, "missing"),
         (Evidence(doubt="missing", is_evaluated=True), False, "missing"),
         (Evidence(doubt="missing", is_in_play=False, has_same_sources=True), False, "missing"),
+        (Evidence(task_exists=False, newer_checkout="ahead"), False, "ahead"),
+        (Evidence(doubt="missing", newer_checkout="ahead"), False, "missing"),
+        (Evidence(came_along=True, is_still_made=True), True, ""),
+        (Evidence(only_restores=True), True, ""),
+        (Evidence(is_still_made=True, task_exists=False), None, None),
+        (Evidence(is_decidable=False, came_along=True), None, None),
+        (Evidence(protects=True, only_restores=True), None, None),
     ],
 )
 def test_a_claim_ends_only_for_a_reason(evidence, has_ended, reason):
-    assert ruling_on(evidence) == (has_ended, reason)
+    assert (ruling_on(evidence) or (None, None)) == (has_ended, reason)
 
 
 @pytest.mark.long

@@ -112,6 +112,10 @@ class Context:
             fields["block_vars"] = (*self.fields.get("block_vars", ()), *non_empty)
         return replace(self, fields=fields)
 
+    def with_rescue(self, *, in_rescue: bool) -> Context:
+        """Return a context whose tasks have this value for `Task.in_rescue`."""
+        return replace(self, fields={**self.fields, "in_rescue": in_rescue})
+
     def with_collections(self, collections: tuple[str, ...]) -> Context:
         """Return a context in which short module and role names are searched in `collections`."""
         return replace(self, fields={**self.fields, "collections": collections})

@@ -243,6 +243,8 @@ class PlaybookLoader:
     ) -> Context:
         """Return the context for the tasks that the include `parent` loads. `load_tasks` describes the arguments."""
         context = self._tasks.contexts[parent.id].with_addresses(AddressScope(parent.address + key))
+        if parent.in_rescue:
+            context = context.with_rescue(in_rescue=False)
         if LIFECYCLE_VARIABLE in parent.vars:
             context = context.inherit({"lifecycle": (parent.vars[LIFECYCLE_VARIABLE],)})
         raw = parent.apply

@@ -149,6 +149,7 @@ class Task:
     arg_origins: Mapping[str, Origin] = field(default_factory=dict[str, "Origin"])
     role: Role | None = None
     implicit: bool = False  # inserted by the compiler to flush handlers or end a role; never printed
+    in_rescue: bool = False  # written or imported in a `rescue` section; not passed on by a dynamic include
     depends_on: tuple[DependsOn, ...] = ()  # outermost first
     # variables
     vars: Variables = field(default_factory=dict[str, Any])

@@ -36,7 +36,7 @@ NAME = "block"
 _RETRY_KEYS = ("retries", "until", "delay")
 _CONTROL_FIELDS = (
     "role", "block_vars", "include_params", "search_dirs", "collections", "tags", "no_log", "any_errors_fatal", "outer",
-    "passes", "attempt", "hidden_variables",
+    "passes", "attempt", "hidden_variables", "in_rescue",
 )  # fmt: skip
 """What the tasks that repeat a block inherit. The other keywords are meant for the tasks in it."""
 

@@ -51,6 +51,8 @@ class TaskParser:
     ) -> list[Task | Block]:
         """Return the tasks and blocks in the list `raw`, recording any errors. `what` names the list in messages."""
         items: list[Task | Block] = []
+        if raw and what == "rescue":
+            context = context.with_rescue(in_rescue=True)
         for item, _ in as_items(self.workspace, raw, what, origin or Origin(context.file)):
             if "block" in item or "rescue" in item or "always" in item:
                 if context.handler and what in BLOCK_KEYS:

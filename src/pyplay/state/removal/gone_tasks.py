@@ -15,7 +15,7 @@ from pyplay.state.plan.model.removals import LeftEffect
 from pyplay.state.recording.api import command_paths_of, following_tasks, task_texts
 from pyplay.state.recording.worker.api import UNKNOWN_ITEM
 from pyplay.state.removal.left_effects import with_files
-from pyplay.state.removal.orphans.evidence import ruling_on
+from pyplay.state.removal.orphans.evidence import ruling_on_task
 lazy from pyplay.state.removal.execute.remover import Remover
 lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
 lazy from pyplay.state.removal.orphans.remaining_doubts import RemainingDoubts
@@ -70,7 +70,8 @@ class GoneTasks:
             return left
         evidence = self._coverage.evidence(LedgerEntry(key=Key(left.machine, ACTION, "")), claim, doubts.missing_tasks)
         if not (evidence.task_exists and evidence.is_in_play):
-            return left if ruling_on(evidence._replace(has_record=True, has_same_sources=True)).has_ended else None
+            ruling = ruling_on_task(evidence._replace(has_record=True, has_same_sources=True))
+            return left if ruling.has_ended else None
         evaluation = self._coverage.deciding_evaluation(claim)
         if evaluation is None or evaluation.unfinished or effect.notified_by:
             return None

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from pyplay.base.source import read_log
 from pyplay.base.source.read_log import Read
-from pyplay.language.playbook.addresses import Address
+from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.language.templating.syntax import is_template
 from pyplay.ledger.model import Claim, LedgerEntry
@@ -51,7 +51,6 @@ class Causes:
 
     def added_to(self, removals: Sequence[Removal], scope: ScopeClaims) -> list[Removal]:
         """Return the `removals` of one scope with their causes. What came along with a resource shares its cause."""
-        removals = [self._with_corrected_evidence(removal, scope) for removal in removals]
         causes: dict[ResourceId, str] = {}
         came_along: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)  # by the resource that they came with
         for removal in removals:
@@ -67,18 +66,23 @@ class Causes:
             new = [resource for resource in came_along[source] if resource not in causes]
             causes |= dict.fromkeys(new, causes[source])
             waiting += new
-        return [removal.with_advice(cause=causes.get(removal.key.id, _NOT_NEEDED)) for removal in removals]
+        explained: list[Removal] = []
+        for removal in removals:
+            # A user who only leaves groups has its evidence already.
+            evidence = removal.advice.evidence or str(self._reason(removal.entry, removal.claim, scope))
+            explained.append(removal.with_advice(evidence=evidence, cause=causes.get(removal.key.id, _NOT_NEEDED)))
+        return explained
 
-    def _with_corrected_evidence(self, removal: Removal, scope: ScopeClaims) -> Removal:
-        """Return `removal`, with `NOT_DECLARED` as its evidence if its task is not gone but has a new address."""
-        if removal.advice.evidence == Reason.TASK_IS_GONE and self._has_new_address(removal.claim, scope):
-            return removal.with_advice(evidence=str(Reason.NOT_DECLARED))
-        return removal
+    def _reason(self, entry: LedgerEntry, claim: Claim, scope: ScopeClaims) -> str:
+        """Return why `claim` has ended, or "". A task that only has a new address is not gone."""
+        ruling = scope.ruling(entry, claim)
+        if ruling and ruling.reason is Reason.TASK_IS_GONE and self._has_new_address(claim, scope):
+            return Reason.NOT_DECLARED
+        return ruling.reason if ruling else ""
 
     def _of_claim(self, entry: LedgerEntry, claim: Claim, scope: ScopeClaims) -> str:
         """Return the cause for which `claim` has ended."""
-        ruling = scope.ruling(entry, claim)  # there is none for a user who only leaves groups
-        reason = ruling.reason if ruling else ""
+        reason = self._reason(entry, claim, scope)
         if not reason:
             return _no_longer_declared(claim)
         if reason is Reason.HOST_HAS_LEFT:
@@ -86,8 +90,6 @@ class Causes:
         # The task is still there, but no longer declares the resource.
         if reason is not Reason.TASK_IS_GONE:
             return self._of_variable(entry, claim) or _no_longer_declared(claim)
-        if self._has_new_address(claim, scope):
-            return _no_longer_declared(claim)
         role = self._lost_role(claim)
         if role and not claim.secret:  # the role's name is from the address, which may hold the secret
             return f"role {role} was removed from the play"
@@ -98,7 +100,7 @@ class Causes:
 
         An address changes with the name of the task or its play, and with the arguments of its role or include.
         """
-        if scope.is_taken_over(claim):
+        if (claim.host, stable_address(claim.address)) in scope.taken_over:
             return True
         play = self._play_of(claim)
         is_named_alike = claim.name in play.labels and not self._lost_role(claim)

@@ -7,10 +7,13 @@ since? `evidence.ruling_on` decides from the answers whether the file may go.
 One `PlanCoverage` serves all claims of a plan. It computes each answer on demand, since most plans drop nothing.
 """
 
+from collections.abc import Collection
 from functools import cache, cached_property
 from pathlib import Path
+from typing import Any
 
 from pyplay.base.source.shapes import ModuleOptions
+from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.ledger.model import Claim, Key, LedgerEntry, Ownership
@@ -39,18 +42,21 @@ class PlanCoverage:
         self._remover = remover
         self._trace = trace
         self._git = git
-        self._limit = Reason.LIMITED if remover.hosts.is_limited else ""
         self._digests: dict[str, str] = {}  # of the tasks, by address
         # Many claims ask the same questions, so each is answered once.
         self.steps_by_address = cache(self._steps_by_address)
         self.reached = cache(self._reached)
         self._existing = cache(self._found_existing)
-        self._uncertain = cache(self._find_uncertain)
-        self._remaining = cache(self._find_remaining)
+        self._analysis = cache(self._analyze)
 
     def arguments_of(self, claim: Claim) -> ModuleOptions:
         """Return the arguments of the call that has made `claim`, or none if they cannot be decrypted."""
         return self._remover.ledger.arguments(claim.arguments) or {}
+
+    def described_names(self, claim: Claim) -> Collection[str]:
+        """Return the names that the module's description, which may have changed, gives the resources of the call."""
+        declaration = traits_of(claim.action).is_third_party and self._remover.rules.declaration(claim)
+        return declaration.single_calls(self.arguments_of(claim)) if declaration else ()
 
     @cached_property
     def loaded(self) -> LoadedTasks:
@@ -76,20 +82,18 @@ class PlanCoverage:
         That depends on which inputs are missing compared with an earlier run. `record` has what that run read, and
         `sources` is the digest of its inventory sources.
         """
-        return self._uncertain(self.inputs.missing_inputs(record, sources))
-
-    def _find_uncertain(self, missing: MissingInputs) -> UncertainTasks:
-        return UncertainTasks(self._remover.project, self.plan, self._trace, self.loaded, missing, limit=self._limit)
+        return self._analysis(UncertainTasks, self.inputs.missing_inputs(record, sources))
 
     def remaining_doubts(
         self, record: ReadRecord | None, sources: str, new_omissions: frozenset[Evaluation]
     ) -> RemainingDoubts:
         """Like `tasks_with_doubts`, with only the doubts that no experiment settles. See `RemainingDoubts`."""
-        return self._remaining(self.inputs.missing_inputs(record, sources), new_omissions)
+        missing = self.inputs.missing_inputs(record, sources)
+        return self._analysis(RemainingDoubts, missing, new_omissions=new_omissions)
 
-    def _find_remaining(self, missing: MissingInputs, new_omissions: frozenset[Evaluation]) -> RemainingDoubts:
-        of_plan = self._remover.project, self.plan, self._trace, self.loaded
-        return RemainingDoubts(*of_plan, missing, limit=self._limit, new_omissions=new_omissions)
+    def _analyze(self, kind: type[UncertainTasks], missing: MissingInputs, **options: Any) -> Any:
+        limit = Reason.LIMITED if self._remover.hosts.is_limited else ""
+        return kind(self._remover.project, self.plan, self._trace, self.loaded, missing, limit=limit, **options)
 
     def existed(self, address: str, record: ReadRecord) -> bool:
         """Whether the run of `record` had the task that is now at `address`."""

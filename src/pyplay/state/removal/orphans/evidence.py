@@ -33,6 +33,11 @@ class Evidence(NamedTuple):
     """What a plan knows about a claim whose task no longer declares the resource in that plan.
 
     Attributes:
+        is_decidable: Whether the claim can be read, its host is planned, and no background job changes its resource.
+        protects: Whether the resource stays anyway, and would silently lose its `prevent_destroy` with the claim.
+        is_still_made: Whether the plan makes the resource without reporting it: as an implied one, or by a new name.
+        came_along: Whether the resource is to stay only while those of `Claim.along` do, which `retention` sees to.
+        only_restores: Whether the claim is of a `rescue`, and the resource has others, which have all ended.
         doubt: Why the claim's task, or one that may have taken its place, may still declare the resource. Empty if
             none.
         task_exists: Whether the project has the task, or a skipped include that may contain it.
@@ -40,14 +45,21 @@ class Evidence(NamedTuple):
         is_evaluated: Whether that task or include was evaluated on the host.
         has_same_sources: Whether the inventory sources are known to include those with which the claim was made.
         has_record: Whether the ledger has a read record for the claim.
+        newer_checkout: A doubt if the resource was declared in a commit that this git checkout lacks.
     """
 
+    is_decidable: bool = True
+    protects: bool = False
+    is_still_made: bool = False
+    came_along: bool = False
+    only_restores: bool = False
     doubt: str = ""
     task_exists: bool = True
     is_in_play: bool = True
     is_evaluated: bool = False
     has_same_sources: bool = False
     has_record: bool = True
+    newer_checkout: str = ""
 
 
 class Ruling(NamedTuple):
@@ -57,8 +69,22 @@ class Ruling(NamedTuple):
     reason: str
 
 
-def ruling_on(evidence: Evidence) -> Ruling:
-    """Decide whether a claim has ended."""
+def ruling_on(evidence: Evidence) -> Ruling | None:
+    """Decide whether a claim has ended. Return None if it lasts, and that is no doubt to report."""
+    if evidence.protects or not evidence.is_decidable:
+        return None
+    if evidence.came_along or evidence.only_restores:
+        return Ruling(has_ended=True, reason="")
+    if evidence.is_still_made:
+        return None
+    ruling = ruling_on_task(evidence)
+    if ruling.has_ended and evidence.newer_checkout:
+        return Ruling(has_ended=False, reason=evidence.newer_checkout)
+    return ruling
+
+
+def ruling_on_task(evidence: Evidence) -> Ruling:
+    """Decide from what has become of the claim's task."""
     if evidence.doubt:
         return Ruling(has_ended=False, reason=evidence.doubt)
     if not evidence.task_exists:

@@ -9,9 +9,7 @@ planned, the doubt stays.
 
 from __future__ import annotations
 
-import re
 from collections import Counter
-from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
 from functools import cache, cached_property
 from typing import NamedTuple
@@ -20,13 +18,14 @@ from pyplay.base.state import is_before
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.language.playbook.model import TaskKind
 from pyplay.ledger.drift import watched_groups
-from pyplay.ledger.kinds.run import RunRecord
 from pyplay.ledger.model import Claim, Key, LedgerEntry
 from pyplay.ledger.store.sql import Ledger
 from pyplay.state.plan.model.reports import reports_of
 from pyplay.state.plan.model.steps import Expectation, HostPlan, Plan, Step, Verdict
-from pyplay.state.recording.api import runs_by_stack
+from pyplay.state.plan.model.words import words_in
+from pyplay.state.recording.api import runs_by_stack, task_digest
 from pyplay.state.removal.orphans.trace import Evaluation, Trace
+from pyplay.state.removal.orphans.uncertain_tasks import with_texts
 lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
 lazy from pyplay.state.removal.orphans.possible_owners import PossibleOwners
 
@@ -41,12 +40,18 @@ class RevisionResult(NamedTuple):
         items: The items that it has evaluated.
         undecided: The loop items that are expected to run, but whose resources are unknown.
         omissions: The `_omissions` of each task, by its address.
+        tasks: The `task_digest` of each task that it has evaluated.
+        calls: Its steps of third-party modules, as `with_texts` returns them.
+        new_omissions: The evaluations of the current plan, on any host, that omit more than it does.
     """
 
     resources: dict[Key, set[str]]
     items: set[str]
     undecided: set[str]
     omissions: dict[str, Counter[str]]
+    tasks: set[str]
+    calls: list[tuple[Step, set[str]]]
+    new_omissions: frozenset[Evaluation] = frozenset()
 
 
 class Experiment:
@@ -56,6 +61,7 @@ class Experiment:
         self._coverage = coverage
         self._trace = trace
         self._ledger = ledger
+        self._runs = [run for run in reversed(runs_by_stack(ledger).get(coverage.stack, ())) if run.revision]
         self._result_for = cache(self._plan_revision)
 
     def settles(self, owners: PossibleOwners, entry: LedgerEntry, claim: Claim, groups: AbstractSet[str]) -> bool:
@@ -63,15 +69,10 @@ class Experiment:
 
         For a user who stays, the question is about its `groups`. The first call for a revision plans it on the hosts.
         """
-        record = self._coverage.records.of(entry, claim)
-        # The read record names the last apply that declared the resource.
-        runs = (run for run in self._runs if record and not is_before(record.run, run.name) and claim.host in run.seen)
-        revision = next((run.revision for run in runs), "")
         # Planning a revision is slow, so first look for the doubts that remain whatever it shows.
-        if not revision or self._has_doubt(owners, entry, claim, earlier=None, new_omissions=frozenset()):
+        if not self._revision_of(entry, claim) or self._has_doubt(owners, entry, claim, earlier=None):
             return False
-        by_host, new_omissions = self._result_for(revision)
-        earlier = by_host.get(claim.host)
+        earlier = self.earlier(entry, claim)
         if earlier is None:
             return False
         steps = self._coverage.steps_by_address(claim.host).get(claim.address, ())
@@ -79,15 +80,26 @@ class Experiment:
         # The earlier plan may not know the resources of a loop item. It is then enough that the item is gone now.
         has_lost_item = claim.address + claim.item in earlier.undecided and is_item_gone
         is_declared = entry.key in earlier.resources and groups <= earlier.resources[entry.key]
-        return (is_declared or has_lost_item) and not self._has_doubt(owners, entry, claim, earlier, new_omissions)
+        return (is_declared or has_lost_item) and not self._has_doubt(owners, entry, claim, earlier)
+
+    def earlier(self, entry: LedgerEntry, claim: Claim) -> RevisionResult | None:
+        """Return what the revision that last declared the resource does on the claim's host, if it can be planned."""
+        revision = self._revision_of(entry, claim)
+        return self._result_for(revision).get(claim.host) if revision else None
+
+    def _revision_of(self, entry: LedgerEntry, claim: Claim) -> str:
+        record = self._coverage.records.of(entry, claim)  # it names the last apply that declared the resource
+        runs = (run for run in self._runs if record and not is_before(record.run, run.name) and claim.host in run.seen)
+        return next((run.revision for run in runs), "")
 
     @cached_property
-    def _runs(self) -> list[RunRecord]:
-        """The applies that have a revision, newest first."""
-        return [run for run in reversed(runs_by_stack(self._ledger).get(self._coverage.stack, ())) if run.revision]
+    def _included(self) -> set[str]:
+        """The digests of the included tasks. A plan enters undecided includes, which an apply may have skipped."""
+        loaded = self._coverage.loaded
+        return {task_digest(task) for task in loaded.tasks if loaded.include_of(task.address)}
 
-    def _plan_revision(self, revision: str) -> tuple[Mapping[str, RevisionResult], frozenset[Evaluation]]:
-        """Return what `revision` declares on each host, and the current evaluations that omit more than it does."""
+    def _plan_revision(self, revision: str) -> dict[str, RevisionResult]:
+        """Return what `revision` declares on each host."""
         by_host: dict[str, RevisionResult] = {}
         if plan_revision := self._trace.plan_revision:
             by_host = plan_revision(revision, self._coverage.plan.hosts, self._summary) or by_host
@@ -97,14 +109,15 @@ class Experiment:
             for address, evaluation in self._trace.by_host.get(host, {}).items()
             if not _omissions(evaluation) <= earlier.omissions.get(address, Counter())
         )
-        return by_host, new_omissions
+        return {host: earlier._replace(new_omissions=new_omissions) for host, earlier in by_host.items()}
 
     def _summary(self, plan: Plan, trace: Trace) -> dict[str, RevisionResult]:
         """Return the declarations of the `plan` of a revision, by host."""
         by_host: dict[str, RevisionResult] = {}
         for host, host_plan in plan.hosts.items():
             omissions = {address: _omissions(evaluation) for address, evaluation in trace.by_host[host].items()}
-            result = RevisionResult(resources={}, items=set(omissions), undecided=set(), omissions=omissions)
+            tasks = {task_digest(evaluation.task) for evaluation in trace.by_host[host].values()}
+            result = RevisionResult({}, set(omissions), set(), omissions, tasks, with_texts(host_plan.steps))
             by_host[host] = result
             for step in host_plan.steps:
                 result.items.add(step.address + step.key)
@@ -119,19 +132,15 @@ class Experiment:
         return by_host
 
     def _has_doubt(
-        self,
-        owners: PossibleOwners,
-        entry: LedgerEntry,
-        claim: Claim,
-        earlier: RevisionResult | None,
-        new_omissions: frozenset[Evaluation],
+        self, owners: PossibleOwners, entry: LedgerEntry, claim: Claim, earlier: RevisionResult | None
     ) -> bool:
         """Whether the current revision may still declare the resource.
 
         `earlier` is None before the earlier revision is planned. Then only the doubts count that no plan can settle.
         """
         coverage = self._coverage
-        remaining = coverage.remaining_doubts(coverage.records.of(entry, claim), claim.sources, new_omissions)
+        record = coverage.records.of(entry, claim)
+        remaining = coverage.remaining_doubts(record, claim.sources, earlier.new_omissions if earlier else frozenset())
         steps = coverage.plan.hosts.get(claim.host, HostPlan()).steps
         # An undecided step would manage the resource if it ran now.
         if any(entry.key.id in step.outlook.declared for step in steps):
@@ -147,7 +156,9 @@ class Experiment:
                 return True
         doubted = (task for task in remaining.of(claim.host) if not _has_known_resources(task.step, claim))
         tasks = (task for task in doubted if not _is_other_item(task.step, entry, claim, earlier))
-        return owners.is_among(tasks, entry, claim)
+        # A task that the earlier plan has as well is not the claim's task under a new name.
+        coexisting = earlier.tasks if earlier else self._included
+        return record is None or owners.is_among(tasks, entry, claim, record._replace(tasks=record.tasks | coexisting))
 
 
 def _omissions(evaluation: Evaluation) -> Counter[str]:
@@ -188,8 +199,7 @@ def _is_other_item(step: Step, entry: LedgerEntry, claim: Claim, earlier: Revisi
 
 def _looks_at(step: Step, identity: str) -> bool:
     """Whether `step` may have found that the resource exists, as a `stat` of it or a `find` in its directory does."""
-    text = str((step.arguments, step.answer)).replace("\\n", " ")
-    words = set(re.findall(r"[^\s'\",:\[\]{}]+", text))  # split at spaces and at the punctuation of `repr`
+    words = words_in([step.arguments, step.answer]) | {resource.id.identity for resource in step.resources}
     directory, _, name = identity.rpartition("/")
     is_listed = not words.isdisjoint((directory, f"{directory}/")) and (step.answer is None or name in words)
     return not step.managed and (identity in words or is_listed)

@@ -26,13 +26,6 @@ class Include(NamedTuple):
     content: str
 
 
-class IncludedTask(NamedTuple):
-    """A task of an include, or the include itself. `is_unread` marks an include whose tasks cannot be determined."""
-
-    task: Task
-    is_unread: bool = False
-
-
 class LoadedTasks:
     """The tasks that a plan has loaded. Create it before an `IncludeReader` loads more."""
 
@@ -45,6 +38,11 @@ class LoadedTasks:
         self.includes = {stable_address(task.address) for task in self.tasks if task.kind in INCLUDES}
         self.reads = set(project_reads(project))  # those that have decided which tasks the project has
         self.roles = list(loader.roles.values())
+        self._in_rescue = {stable_address(task.address): task.address for task in self.tasks if task.in_rescue}
+
+    def rescue_of(self, address: str) -> str:
+        """Return the address of the task of a `rescue` section that is at `address` or includes it, or ""."""
+        return self._in_rescue.get(Address(stable_address(address)).nearest(self._in_rescue), "")
 
     def include_of(self, address: str) -> Include | None:
         """Return the innermost include around `address`."""
@@ -59,18 +57,19 @@ class LoadedTasks:
 
 
 class IncludeReader:
-    """Loads the tasks of includes without running them."""
+    """Loads the tasks of includes without running them. `unread` has those whose tasks cannot be determined."""
 
     def __init__(self, project: Project) -> None:
         # This walk renders no template. The variables that would name the file are the very ones in doubt.
         self._walk = IncludeWalk(project.loader)
         self._walked: set[Task] = set()
+        self.unread = self._walk.unread
 
-    def with_included(self, task: Task) -> list[IncludedTask]:
+    def with_included(self, task: Task) -> list[Task]:
         """Return `task`, followed by the tasks that it includes at any depth.
 
         The ledger may have recorded those tasks under other addresses.
         """
         if task not in self._walked:
             self._walked.update(inner for inner, _ in self._walk.walk([task]))
-        return [IncludedTask(inner, is_unread=inner in self._walk.unread) for inner in self._walk.with_included(task)]
+        return self._walk.with_included(task)

@@ -8,15 +8,16 @@ The task that made the resource is a possible owner if it has a doubt. But anoth
 skipped and names no resource. The old task looks deleted, and its file looks like an orphan.
 
 So a task with a doubt also counts if it has a similar module, and the literal end of its `dest`, `path` or `name` fits
-the resource. A wrong guess only keeps a resource.
+the resource. A wrong guess only keeps a resource. A `rescue` is taken to restore what other tasks write.
 
 In an address such as `site.yml > Web > Setup@1f3a > Copy key`, `@` starts the digest of an include's arguments.
 """
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
@@ -25,8 +26,8 @@ from pyplay.base.state import is_before
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
 from pyplay.ledger.model import Claim, LedgerEntry
+from pyplay.state.plan.model.words import argument_texts
 from pyplay.state.removal.common.retention import FUTURE_RUN
-from pyplay.state.removal.orphans.evidence import Reason
 lazy from pyplay.state.plan.model.steps import Step
 lazy from pyplay.state.recording.api import ReadRecord
 lazy from pyplay.state.removal.orphans.coverage import PlanCoverage
@@ -55,24 +56,26 @@ class PossibleOwners:
 
     def doubt(self, entry: LedgerEntry, claim: Claim) -> str:
         """Return why some task may still declare the resource of `claim`, or "" if none may."""
-        owner = self._likeliest(entry, claim)
+        owner = self.likeliest(entry, claim)
         if owner is None:
             return ""
         verb = "manage" if owner.is_other_task else "still declare"
         return f"the task '{owner.name}' may {verb} this resource; {owner.doubt}"
 
-    def undecided_task(self, entry: LedgerEntry, claim: Claim) -> str | None:
-        """Return the name of the likeliest possible owner of the resource, if the plan leaves that task undecided."""
-        owner = self._likeliest(entry, claim)
-        return owner.name if owner is not None and owner.doubt is Reason.UNDECIDED else None
-
-    def _likeliest(self, entry: LedgerEntry, claim: Claim) -> _Owner | None:
+    def likeliest(self, entry: LedgerEntry, claim: Claim) -> _Owner | None:
         """Return a possible owner of the resource, if it has any. The task of `claim` is preferred."""
         return self._first_of(self._owners_for(claim, self._coverage.records.of(entry, claim)), entry, claim)
 
-    def is_among(self, tasks: Iterable[TaskWithDoubt], entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether one of `tasks` is a possible owner of the resource."""
-        owners, record = _OwnerIndex(), self._coverage.records.of(entry, claim)
+    def given_name(self, steps: Sequence[tuple[Step, set[str]]], entry: LedgerEntry, claim: Claim) -> list[Step]:
+        """Return the `steps` whose texts have the resource's identity, or all that the claim's call has given of it."""
+        arguments = self._coverage.arguments_of(claim) if steps else {}
+        parts = argument_texts(arguments).intersection(re.split("[:#@]", entry.key.identity))
+        names = {entry.key.identity, _subject_in(arguments), *_endings(entry.key.identity)}
+        return [step for step, texts in steps if names & texts or (parts and parts <= texts)]
+
+    def is_among(self, tasks: Iterable[TaskWithDoubt], entry: LedgerEntry, claim: Claim, record: ReadRecord) -> bool:
+        """Whether one of `tasks` is a possible owner of the resource. `record` has the tasks that are not new."""
+        owners = _OwnerIndex()
         for task in tasks:
             self._add_owner(owners, task, claim, record)
         return self._first_of(owners, entry, claim) is not None
@@ -117,6 +120,8 @@ class PossibleOwners:
         """Add `task` to `owners` if it resembles the task of `claim`. A wrong guess only keeps a resource."""
         step = task.step
         is_own = self._is_task_of(claim, task)
+        if not is_own and self._is_other_rescue(step, claim, record):
+            return
         owner = _Owner(is_other_task=not is_own, name=step.title or step.name, doubt=task.doubt)
         # From the strictest to the loosest case: the task counts for every resource, for those whose identity ends with
         # its `dest`, `path` or `name`, or for those whose identity only contains that.
@@ -143,6 +148,15 @@ class PossibleOwners:
         include = self._coverage.loaded.include_of(claim.address)
         _, entered = self._coverage.reached(claim.host)
         return include is None or include.content not in entered
+
+    def _is_other_rescue(self, step: Step, claim: Claim, record: ReadRecord | None) -> bool:
+        """Whether `step` is in a `rescue`, and cannot be the task of `claim` under a new name."""
+        loaded = self._coverage.loaded
+        rescue = loaded.rescue_of(step.address)
+        if not rescue or loaded.rescue_of(claim.address):
+            return False
+        is_old = record is not None and self._coverage.existed(rescue, record)
+        return is_old or stable_address(claim.address) in loaded.addresses
 
     def _may_own_any_resource(self, task: TaskWithDoubt, claim: Claim) -> bool:
         """Whether `task` may have taken over from the task of `claim`, whatever the resource is called."""
@@ -197,14 +211,17 @@ class _OwnerIndex:
     def matching(self, identity: str) -> set[_Owner]:
         """Return the owners for the resource with this identity."""
         owners = set(self.always)
-        if self.by_ending:
-            endings = (identity[start:] for start, character in enumerate(identity) if character == "/")
-            for ending in endings:  # `/etc/key`, then `/key`
-                owners.update(self.by_ending.get(ending, ()))
+        for ending in _endings(identity):
+            owners.update(self.by_ending.get(ending, ()))
         for word, owners_of_word in self._by_word.items():
             if word in identity:
                 owners |= owners_of_word
         return owners
+
+
+def _endings(identity: str) -> list[str]:
+    """Return the ends of a path, which a template may leave literal: `/etc/key`, then `/key`."""
+    return [identity[start:] for start, character in enumerate(identity) if character == "/"]
 
 
 def _are_similar_modules(first: str, second: str) -> bool:

@@ -52,7 +52,7 @@ class ScopeClaims:
         self.owners = PossibleOwners(coverage, entries)
         self._planned_addresses = cache(lambda host: set(map(stable_address, coverage.steps_by_address(host))))
         self._claimed_by_others: dict[tuple[Key, str, str], bool] = {}  # by resource, stack and host
-        self._settled: dict[tuple[Key, int], bool] = {}  # by resource and `Claim.order`
+        self._evidence: dict[tuple[Key, tuple[str, ...]], Evidence] = {}  # by resource and claimant
         self._hosts = tuple(hosts)
         steps = [(host, step) for host in self._hosts for step in coverage.plan.hosts[host].steps]
         # The steps whose calls run on this machine.
@@ -79,12 +79,9 @@ class ScopeClaims:
         """Return the steps that manage the resource of `entry`, each with its host."""
         return self._steps_by_resource.get(entry.key.id, [])
 
-    def is_taken_over(self, claim: Claim) -> bool:
-        """Whether a new task manages a resource that the task of `claim` has managed, as after a rename."""
-        return (claim.host, stable_address(claim.address)) in self._taken_over
-
     @cached_property
-    def _taken_over(self) -> set[tuple[str, str]]:
+    def taken_over(self) -> set[tuple[str, str]]:
+        """The hosts and stable addresses of the tasks whose resource a new task manages, as after a rename."""
         tasks: set[tuple[str, str]] = set()
         for entry in self._entries:
             recorded = {(claim.host, stable_address(claim.address)) for claim in entry.claims if not claim.implied}
@@ -145,35 +142,41 @@ class ScopeClaims:
         as ended, and `retention` keeps nginx-common as long as a package of that list stays. A long list may be
         incomplete, so the claim then lasts as long as its task names all its packages.
         """
-        coverage = self._coverage
-        name = entry.key.id
-        is_in_plan = (name, claim.host, claim.address, claim.item) in self._planned_claims
-        if is_in_plan or claim.stack != coverage.stack:
+        if (entry.key.id, claim.host, claim.address, claim.item) in self._planned_claims or claim.stack != self.stack:
             return None
-        # The claim or the resource's name cannot be decrypted, a background job may still be changing the resource
-        # (`pending`), or the claim's host is not part of this plan.
-        if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
-            return None
-        # The recorded task had `prevent_destroy`, and no planned task states that rule for the resource.
-        has_lost_rule = claim.lifecycle.get(PREVENT_DESTROY) and not any(
-            PREVENT_DESTROY in step.lifecycle for _, step in self.steps_for(entry)
+        is_readable = entry.is_named and not claim.unreadable
+        is_dependency = bool(claim.along) and entry.key.kind == "package"
+        has_lost_package = is_dependency and stable_task_of(claim) in self._tasks_with_dropped_packages
+        evidence = Evidence(
+            is_decidable=is_readable and not entry.pending and self._coverage.covers(claim),
+            protects=self._is_only_protection(entry, claim),
+            is_still_made=self._is_still_made(entry, claim),
+            came_along=0 < len(claim.along) < _MAY_BE_SAMPLE or has_lost_package,
+            only_restores=self._only_restores(entry, claim),
         )
-        if has_lost_rule and self._is_managed_elsewhere(entry, claim):
-            return None  # the resource stays anyway, and dropping this claim would silently lift its protection
-        # An implied claim whose `along` is complete, as explained above.
-        if 0 < len(claim.along) < _MAY_BE_SAMPLE:
-            return Ruling(has_ended=True, reason="")
-        # Its `along` may be incomplete, but its task no longer names all its packages.
-        if claim.along and name.kind == "package" and stable_task_of(claim) in self._tasks_with_dropped_packages:
-            return Ruling(has_ended=True, reason="")
-        # Any other implied claim lasts while the plan has its task.
-        if claim.implied and stable_address(claim.address) in self._planned_addresses(claim.host):
-            return None
-        ruling = ruling_on(self._evidence(entry, claim))
-        # The task only looks deleted if a colleague has added it in a commit that this git checkout lacks.
-        if ruling.has_ended and (newer := coverage.newer_checkout(entry, claim)):
-            return Ruling(has_ended=False, reason=newer)
-        return ruling
+        ruling = ruling_on(evidence)
+        if ruling is None or ruling.has_ended:
+            return ruling
+        key = entry.key, claim.claimant
+        if key not in self._evidence:  # the rest of the evidence is slow to get, and may plan an earlier revision
+            newer_checkout = self._coverage.newer_checkout(entry, claim)
+            self._evidence[key] = self._about_task(entry, claim)._replace(newer_checkout=newer_checkout)
+        return ruling_on(self._evidence[key])
+
+    def _is_still_made(self, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether the plan has the task of an implied claim, or all that the claim's call manages under other names."""
+        if claim.implied:
+            return stable_address(claim.address) in self._planned_addresses(claim.host)
+        names = () if self.manages(entry) else self._coverage.described_names(claim)
+        return bool(names) and all(ResourceId(entry.key.kind, name) in self._steps_by_resource for name in names)
+
+    def _only_restores(self, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether `claim` is of a `rescue`, and tasks outside one have declared its resource, but no longer do."""
+        if claim.implied or not self._coverage.loaded.rescue_of(claim.address):
+            return False
+        declaring = (other for other in entry.claims if other.present and not (other.implied or other.along))
+        others = [other for other in declaring if not self._coverage.loaded.rescue_of(other.address)]
+        return bool(others) and all(self.ends(entry, other) for other in others)
 
     @cached_property
     def _tasks_with_dropped_packages(self) -> set[tuple[str, str, str]]:
@@ -181,27 +184,36 @@ class ScopeClaims:
         named = ((entry, claim) for entry in packages for claim in entry.claims if not claim.along)
         return {stable_task_of(claim) for entry, claim in named if not claim.implied and self.ends(entry, claim)}
 
-    def _evidence(self, entry: LedgerEntry, claim: Claim) -> Evidence:
+    def _about_task(self, entry: LedgerEntry, claim: Claim) -> Evidence:
         coverage = self._coverage
         doubt = self.owners.doubt(entry, claim)
         if self.manages(entry):  # the resource stays, whatever becomes of this claim
             return coverage.evidence(entry, claim, doubt)
-        if doubt and not claim.implied and self._is_settled(entry, claim):
+        if doubt and not claim.implied and self._experiment().settles(self.owners, entry, claim, set()):
             doubt = ""
-        # A task may still manage the same bucket or database, through another URL of its server.
-        evidence = coverage.evidence(entry, claim, doubt or coverage.other_address(entry, claim))
+        doubt = doubt or coverage.other_address(entry, claim) or self.new_module(entry, claim)
+        evidence = coverage.evidence(entry, claim, doubt)
         # With a read record, `possible_owners` follows a task into its renamed play. Without one, the task would
         # look deleted.
         if not evidence.has_record and coverage.is_in_renamed_play(claim):
             return evidence._replace(task_exists=True)
         return evidence
 
-    def _is_settled(self, entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether an experiment removes the doubt about `claim`. This may plan an earlier revision on the hosts."""
-        key = entry.key, claim.order
-        if key not in self._settled:
-            self._settled[key] = self._experiment().settles(self.owners, entry, claim, set())
-        return self._settled[key]
+    def new_module(self, entry: LedgerEntry, claim: Claim) -> str:
+        """Return a doubt if a third-party module with unknown resources is newly given the resource's name."""
+        coverage, record = self._coverage, self._coverage.records.of(entry, claim)
+        tasks = () if claim.implied else coverage.tasks_with_doubts(record, claim.sources).third_party(claim.host)
+        for step in self.owners.given_name(tasks, entry, claim):
+            is_old = record is not None and coverage.existed(step.address, record)
+            # An old task may have a new item, or be switched on. Only the earlier revision's plan can show that.
+            is_planned = step.address in coverage.steps_by_address(claim.host)
+            if is_planned and (earlier := self._experiment().earlier(entry, claim)):
+                is_old = step.action in {old.action for old in self.owners.given_name(earlier.calls, entry, claim)}
+            if not is_old:
+                return (
+                    f"the task '{step.name}' may manage this resource; it now passes its name to a third-party module"
+                )
+        return ""
 
     def is_undeclared(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether `claim` has ended, or lasts only because a newer git checkout has declared its resource."""
@@ -215,15 +227,18 @@ class ScopeClaims:
             return False
         return not self.owners.doubt(entry, claim) or self._experiment().settles(self.owners, entry, claim, groups)
 
-    def _is_managed_elsewhere(self, entry: LedgerEntry, claim: Claim) -> bool:
-        """Whether the plan, or a task of another playbook or host, manages the resource besides `claim`."""
+    def _is_only_protection(self, entry: LedgerEntry, claim: Claim) -> bool:
+        """Whether `claim` has `prevent_destroy`, and the plan or another playbook or host has the resource without."""
+        in_plan = (PREVENT_DESTROY in step.lifecycle for _, step in self.steps_for(entry))
+        if not claim.lifecycle.get(PREVENT_DESTROY) or any(in_plan):
+            return False
         key = entry.key, claim.stack, claim.host
         if key not in self._claimed_by_others:
             # A claim that has `prevent_destroy` itself does not count, since it keeps the protection in force.
             others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
             without_rule = (other for other in others if not other.lifecycle.get(PREVENT_DESTROY))
             self._claimed_by_others[key] = any(other.present for other in without_rule)
-        return entry.key.id in self.planned.resources or self._claimed_by_others[key]
+        return self.manages(entry) or self._claimed_by_others[key]
 
 
 class _UsedResources:

@@ -29,6 +29,7 @@ from pyplay.state.removal.common.selection import count_left, left_note, reopene
 from pyplay.state.removal.common.stack_notes import stack_notes
 from pyplay.state.removal.common.suggested_commands import removal_command, with_commands
 from pyplay.state.removal.orphans.coverage import PlanCoverage
+from pyplay.state.removal.orphans.evidence import Reason
 from pyplay.state.removal.orphans.memberships import with_revocations
 from pyplay.state.removal.orphans.scope_claims import ScopeClaims
 from pyplay.state.removal.orphans.trace import Trace
@@ -36,6 +37,8 @@ lazy from pyplay.run.project import Project
 lazy from pyplay.state.removal.execute.remover import Remover
 lazy from pyplay.state.removal.orphans.causes import Causes
 lazy from pyplay.state.removal.orphans.experiment import Experiment
+
+_UNDECIDED_NOTE = "The plan cannot tell which resources the task '{}' manages, so a prune skips any that it may manage."
 
 
 def search_ledger(
@@ -54,7 +57,7 @@ def search_ledger(
     # The claims that no task declares any more, each as (host, `Claim.order`). The apply records them in the ledger.
     undeclared: list[ClaimId] = []
     left_count = 0  # the number of resources that earlier prunes have left
-    causes = None  # finds out why each orphan is no longer declared; made for the first orphan
+    causes = cache(lambda: Causes(project, coverage))
     # The pre-existing resources that the user has named for removal, with `--prune-existing` or its setting.
     existing = ExistingResources(ledger, (*project.request.prune_existing, *project.settings.prune_existing))
     experiment = cache(lambda: Experiment(coverage, trace, ledger))
@@ -75,10 +78,9 @@ def search_ledger(
         in_scope = ScopeClaims(coverage, scope, acting_hosts.get(scope, ()), entries, experiment)
         scope_removals, memberships = _removals_in_scope(remover, in_scope, entries, existing)
         if scope_removals:
-            causes = causes or Causes(project, coverage)
-            for removal in causes.added_to(scope_removals, in_scope):
+            for removal in causes().added_to(scope_removals, in_scope):
                 # If the resource stays because it existed before, advise the name to give to `--prune-existing`.
-                advised = existing.advised(removal, causes.whole_role(removal))
+                advised = existing.advised(removal, causes().whole_role(removal))
                 removals.append(replace(advised, was_left=removal.key in left_keys))
         if any(entry.ended and coverage.covers(entry.ended[0]) for entry in entries):
             managed = [entry.key.id for entry in entries if in_scope.manages(entry)]
@@ -92,13 +94,19 @@ def search_ledger(
         if not prunes:
             continue
         left_memberships += memberships
-        staying, tasks = _split_off_undecided(in_scope, _kept_for_doubt(in_scope, entries))
-        undecided |= tasks
-        kept_for_doubt += _with_commands(remover, staying, existing)
+        staying: list[Removal] = []
+        for kept in _kept_for_doubt(in_scope, entries):
+            owner = in_scope.owners.likeliest(kept.entry, kept.claim)
+            # The apply may well change what an undecided task manages, so the plan must not call that an orphan.
+            if owner is None or owner.doubt is not Reason.UNDECIDED:
+                staying.append(kept)
+            elif kept.entry.ownership is not Ownership.OBSERVED:
+                undecided.add(owner.name)
+        kept_for_doubt += _with_commands(remover, in_scope, staying, existing)
     # Keep the resources that the same machine still uses under another host name, or that other hosts may need.
     spared = remover.shared.keep_aliased(removals, plan, basis.machines)
     spared = remover.shared.keep_replicated(spared, partial(current_schedule, project), plan)
-    notes = [*map(_undecided_note, sorted(undecided)), *left_note(left_count)]
+    notes = [*map(_UNDECIDED_NOTE.format, sorted(undecided)), *left_note(left_count)]
     if prunes:
         notes += existing.notes(project.request.prune_existing, project.settings.prune_existing)
         notes += stack_notes(project, ledger, basis.stack, spared)
@@ -140,12 +148,8 @@ def _removals_in_scope(
             apply_options=existing.applied_to,
             is_probed=project.request.prune,
         )
-    explained = [_explained(project, in_scope, removal) for removal in decided]
-    return with_revocations(remover, in_scope, entries, explained, existing)
-
-
-def _undecided_note(task: str) -> str:
-    return f"The plan cannot tell which resources the task '{task}' manages, so a prune skips any that it may manage."
+    advised = [_with_command(project, in_scope, removal) for removal in decided]
+    return with_revocations(remover, in_scope, entries, advised, existing)
 
 
 def _untracked_modules_note(plan: Plan) -> Iterator[str]:
@@ -162,7 +166,9 @@ def _untracked_modules_note(plan: Plan) -> Iterator[str]:
         )
 
 
-def _with_commands(remover: Remover, staying: Sequence[Removal], existing: ExistingResources) -> Iterator[Removal]:
+def _with_commands(
+    remover: Remover, in_scope: ScopeClaims, staying: Sequence[Removal], existing: ExistingResources
+) -> Iterator[Removal]:
     """Yield the kept resources that pyplay has changed, each with a `pyplay destroy --only` line, in a safe order.
 
     A pre-existing resource gets no such line. It is yielded unless it is harmless, or if `--prune-existing` names it.
@@ -181,16 +187,16 @@ def _with_commands(remover: Remover, staying: Sequence[Removal], existing: Exist
     for kept, entries in zip(listed, entries_by_command, strict=True):
         rule = remover.rules.rule(kept.entry, kept.claim)
         can_revert = rule.remove if kept.entry.ownership is Ownership.OWNED else rule.restore
-        yield kept.with_advice(command=removal_command(remover.project.request, entries)) if can_revert else kept
+        is_advisable = can_revert and not in_scope.new_module(kept.entry, kept.claim)
+        yield kept.with_advice(command=removal_command(remover.project.request, entries)) if is_advisable else kept
 
 
-def _explained(project: Project, in_scope: ScopeClaims, removal: Removal) -> Removal:
-    """Return `removal` with the reason why its claim has ended, and a command if it stays only for a task's use."""
+def _with_command(project: Project, in_scope: ScopeClaims, removal: Removal) -> Removal:
+    """Return `removal` with a command that removes it, if it stays only because a task uses it."""
     is_kept_without_claim = removal.disposition is Disposition.KEEP and removal.new_claim is None
     if is_kept_without_claim and removal.key.id in in_scope.planned.used:
-        removal = removal.with_advice(command=removal_command(project.request, [removal.entry]))
-    ruling = in_scope.ruling(removal.entry, removal.claim)
-    return removal.with_advice(evidence=str(ruling.reason) if ruling else "")
+        return removal.with_advice(command=removal_command(project.request, [removal.entry]))
+    return removal
 
 
 def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> Iterator[Removal]:
@@ -208,22 +214,6 @@ def _kept_for_doubt(in_scope: ScopeClaims, entries: Iterable[LedgerEntry]) -> It
                     advice=Advice(evidence=str(ruling.reason)),
                 )
                 break
-
-
-def _split_off_undecided(in_scope: ScopeClaims, kept: Iterable[Removal]) -> tuple[list[Removal], set[str]]:
-    """Return `kept` without the resources that an undecided task may manage, and the names of those tasks.
-
-    The apply may well change such a resource, so the plan must not call it an orphan that is kept.
-    """
-    staying: list[Removal] = []
-    tasks: set[str] = set()
-    for removal in kept:
-        name = in_scope.owners.undecided_task(removal.entry, removal.claim)
-        if name is None:
-            staying.append(removal)
-        elif removal.entry.ownership is not Ownership.OBSERVED:
-            tasks.add(name)
-    return staying, tasks
 
 
 def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:

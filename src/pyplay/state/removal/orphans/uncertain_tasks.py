@@ -15,7 +15,7 @@ made from its text: for `dest: "/etc/{{ item }}.conf"`, a step whose `dest` ends
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, partial
 from typing import Any, NamedTuple
 
@@ -25,9 +25,10 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.model import Play, Task, TaskKind
 from pyplay.scheduler.graph.profiles import names_set_by, sets_any_name
 from pyplay.state.plan.model.steps import HostPlan, Plan, Step, TaskKeywords, Verdict
+from pyplay.state.plan.model.words import argument_texts
 from pyplay.state.removal.orphans.doubts import Doubts
 from pyplay.state.removal.orphans.evidence import Reason
-from pyplay.state.removal.orphans.loaded_tasks import INCLUDES, IncludedTask, IncludeReader, LoadedTasks
+from pyplay.state.removal.orphans.loaded_tasks import INCLUDES, IncludeReader, LoadedTasks
 from pyplay.state.removal.orphans.trace import Evaluation, Trace, entered_by
 lazy from pyplay.run.project import Project
 lazy from pyplay.state.removal.orphans.missing_inputs import MissingInputs
@@ -59,14 +60,6 @@ class TaskWithDoubt(NamedTuple):
     is_unread: bool = False
     may_choose_other_file: bool = False
     skipped_include: str = ""
-
-
-class _Candidate(NamedTuple):
-    """A task that may have a doubt on a host, and whether it has run there. `doubt` is "" if it has none."""
-
-    task: Task
-    doubt: str
-    has_run: bool = False
 
 
 class UncertainTasks:
@@ -105,10 +98,10 @@ class UncertainTasks:
         doubts.all_variables = doubts.all_variables or self.missing_tasks
         self._includes = IncludeReader(project)
         self.of = cache(self._find)
+        self.third_party = cache(lambda host: with_texts(task.step for task in self.of(host)))
         self._with_included = cache(self._find_included)  # hosts share the result
 
         # Filled by `_follow_run`, below.
-        self._earlier: set[Task] = set()  # the tasks of the evaluations that have been added
         self._doubt_by_evaluation: dict[Evaluation, str] = {}
         self._contained: set[Evaluation] = set()  # those whose doubt does not spread
 
@@ -159,12 +152,11 @@ class UncertainTasks:
         doubts = self._doubts
         for task in self._loaded.tasks:
             is_unentered = task.kind in INCLUDES and task not in self._evaluated
-            included = self._includes.with_included(task) if is_unentered else [IncludedTask(task)]
-            for inner, is_unread in included:
+            for inner in self._includes.with_included(task) if is_unentered else [task]:
                 traits = traits_of(inner.resolved_action)
                 if traits.name == "add_host":
                     doubts.groups = doubts.groups or self._limit
-                elif traits.changes_inventory or is_unread:
+                elif traits.changes_inventory or (is_unentered and inner in self._includes.unread):
                     doubts.regrouping = self._limit
 
     @property
@@ -182,7 +174,6 @@ class UncertainTasks:
         doubt_about = partial(doubts.about, play=play, earlier_doubt=earlier_doubt, has_facts=evaluation.has_facts)
         doubt = self._doubt_of(evaluation, doubt_about)
         self._doubt_by_evaluation[evaluation] = doubt
-        self._earlier.add(task)
         if not doubt:
             self._doubt_fallbacks(evaluation, doubt_about)
         elif evaluation not in self._contained:
@@ -207,25 +198,23 @@ class UncertainTasks:
         affected = [task]
         if task.kind is TaskKind.META:  # it has ended a host, a role or the play
             doubts.play_hosts = doubts.play_hosts or doubt
-            affected = [
-                other for other in self._loaded.tasks if other.play_id == task.play_id and other not in self._earlier
-            ]
+            earlier = {each.task for each in self._doubt_by_evaluation}
+            affected = [other for other in self._loaded.tasks if other.play_id == task.play_id and other not in earlier]
         elif task.kind in INCLUDES:
-            affected = [included.task for included in self._includes.with_included(task)]
+            affected = self._includes.with_included(task)
             doubts.add_results(affected)
-            self._doubt_included_variables(task, doubt)
+            self._doubt_included_variables(task, affected[1:], doubt)
         self._pass_on(affected, doubt, doubts_unnamed=evaluation.unfinished is not Verdict.CONTINGENT)
 
-    def _doubt_included_variables(self, include: Task, doubt: str) -> None:
+    def _doubt_included_variables(self, include: Task, inside: Sequence[Task], doubt: str) -> None:
         """Pass `doubt` on to the variables of a `public` role, and to all variables if `include` cannot be read."""
         doubts = self._doubts
-        itself, *inside = self._includes.with_included(include)
         if include.args.get("public"):
-            roles = {task.role.path: task.role for task, _ in inside if task.role}
+            roles = {task.role.path: task.role for task in inside if task.role}
             for role in roles.values():
                 for name in (*role.defaults, *role.vars):
                     doubts.variables[name] = f"`{name}` comes from a role, and {doubt}"
-        if itself.is_unread or any(included.is_unread for included in inside):
+        if not self._includes.unread.isdisjoint((include, *inside)):
             doubts.all_variables = doubts.all_variables or f"'{include.label}' may include other tasks, and {doubt}"
 
     def _pass_on(self, tasks: Iterable[Task], doubt: str, *, doubts_unnamed: bool = True) -> None:
@@ -276,37 +265,29 @@ class UncertainTasks:
 
     def from_task_text(self, host: str) -> Iterator[TaskWithDoubt]:
         """Yield each task with a doubt on `host`, and those that it may include, with steps made from their text."""
-        for task, doubt, has_run in self._candidates(host):
-            if not doubt:
+        evaluations = self._trace.by_host.get(host, {})
+        for evaluation in evaluations.values():
+            task, doubt = evaluation.task, self._doubt_by_evaluation[evaluation]
+            if not doubt or task in self._loaded.handlers:
                 continue
+            has_run = not (evaluation.is_skipped or evaluation.unfinished)
             # The tasks that this include has loaded are known. But it might have chosen another file.
             if has_run and task.loop is None and task.kind in INCLUDES:
                 yield TaskWithDoubt(_step_from_text(task), doubt, is_unread=True, may_choose_other_file=True)
-            elif task in self._loaded.handlers:
-                yield TaskWithDoubt(replace(_step_from_text(task), keywords=TaskKeywords(handler=True)), doubt)
             else:
-                yield from self._with_included(task, doubt, "" if has_run else task.address)
+                yield from self._with_included(task, doubt, has_run=has_run)
+        yield from self._unevaluated(host)
 
-    def _find_included(self, task: Task, doubt: str, skipped_include: str) -> list[TaskWithDoubt]:
+    def _find_included(self, task: Task, doubt: str, *, has_run: bool = False) -> list[TaskWithDoubt]:
         """Return `task` and the tasks that it includes, all with `doubt`."""
-        return [
-            TaskWithDoubt(
-                _step_from_text(inner), doubt, is_unread, skipped_include=skipped_include if inner is not task else ""
-            )
-            for inner, is_unread in self._includes.with_included(task)
-        ]
+        tasks: list[TaskWithDoubt] = []
+        for inner in self._includes.with_included(task):
+            is_unread = inner in self._includes.unread
+            skipped_include = "" if inner is task or has_run else task.address
+            tasks.append(TaskWithDoubt(_step_from_text(inner), doubt, is_unread, skipped_include=skipped_include))
+        return tasks
 
-    def _candidates(self, host: str) -> Iterator[_Candidate]:
-        """Yield the tasks that may have a doubt on `host`: first those that it has evaluated, and then the others."""
-        evaluations = self._trace.by_host.get(host, {})
-        for evaluation in evaluations.values():
-            doubt = self._doubt_by_evaluation[evaluation]
-            if doubt and evaluation.task not in self._loaded.handlers:
-                has_run = not (evaluation.is_skipped or evaluation.unfinished)
-                yield _Candidate(evaluation.task, doubt, has_run)
-        yield from self._unevaluated_candidates(host)
-
-    def _unevaluated_candidates(self, host: str) -> Iterator[_Candidate]:
+    def _unevaluated(self, host: str) -> Iterator[TaskWithDoubt]:
         """Yield the handlers, and the tasks that `host` has not evaluated although another run might."""
         evaluations = self._trace.by_host.get(host, {})
         plays = self._plan.hosts.get(host, HostPlan()).plays
@@ -317,15 +298,17 @@ class UncertainTasks:
             is_in_play = self._loader.plays[task.play_id].address in plays
             if task in self._loaded.handlers:
                 if is_in_play or self._doubts.patterns[task.play_id]:
-                    yield _Candidate(task, _ONLY_IF_NOTIFIED)
+                    step = replace(_step_from_text(task), keywords=TaskKeywords(handler=True))
+                    yield TaskWithDoubt(step, _ONLY_IF_NOTIFIED)
             elif task.address in evaluations or task.kind is TaskKind.META:
-                continue  # `_candidates` deals with evaluated tasks, and a meta task manages nothing
+                continue  # `from_task_text` deals with evaluated tasks, and a meta task manages nothing
             # Another host has run this task for all, or might have done so without `--limit`.
             elif task.run_once and (is_in_play or task.delegate_to) and (self._limit or task in self._evaluated):
-                yield _Candidate(task, self._doubt_of_run_once(task))
+                if doubt := self._doubt_of_run_once(task):
+                    yield from self._with_included(task, doubt)
             elif not is_in_play:
                 if doubt := self._doubts.patterns[task.play_id]:
-                    yield _Candidate(task, _NOT_TARGETED.format(doubt))
+                    yield from self._with_included(task, _NOT_TARGETED.format(doubt))
             # The host is in the play, but has not evaluated the task. That is normal for the second copy of a role that
             # is listed twice, since such a role runs once.
             elif task.role is None or _role_use(task) not in role_uses:
@@ -333,7 +316,7 @@ class UncertainTasks:
                 # A task in a file (`include.content`) that the host did not enter normally gets its doubt, if any,
                 # from the include. After a failure or an early end, the host may not have reached that include.
                 if include is None or include.content in entered or was_cut_short:
-                    yield _Candidate(task, Reason.NOT_REACHED)
+                    yield from self._with_included(task, Reason.NOT_REACHED)
 
     def _doubt_of_run_once(self, task: Task) -> str:
         """Return the doubt of a `run_once` task on the hosts that did not run it. A disabled task has none."""
@@ -362,6 +345,13 @@ def _role_use(task: Task) -> Any:
         return None
     # A role that is included with parameters runs each time, so the address tells those copies apart.
     return task.play_id, task.origin, task.role.identity, task.include_params and task.address
+
+
+def with_texts(steps: Iterable[Step]) -> list[tuple[Step, set[str]]]:
+    """Return the steps of third-party modules whose resources are unknown, each with the texts in its arguments."""
+    unknown = (step for step in steps if _doubt_of_step(step) and step.verdict is not Verdict.READ)
+    third_party = (step for step in unknown if step.action and traits_of(step.action).is_third_party)
+    return [(step, argument_texts(step.arguments or step.shown.arguments or {})) for step in third_party]
 
 
 def _doubt_of_step(step: Step) -> str:
