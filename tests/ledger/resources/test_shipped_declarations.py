@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 SHIPPED = Declarations.load([]).by_module
+PUBLISHED = [name for name in SHIPPED if not name.startswith(("ansible.mysql.", "ansible.mariadb."))]  # in the wheel
 EXPECTED = {"community.docker.docker_image": ["tag: the default is latest"]}  # `name` often includes the tag
 
 
@@ -75,7 +76,7 @@ def undo_mismatches(undo: dict[str, Any], options: dict[str, Any]) -> Iterator[s
                 yield f"{name}: not repeated in every spelling"
 
 
-@pytest.mark.parametrize("module", [name for name in SHIPPED if SHIPPED[name].undo and "ansible.mysql." not in name])
+@pytest.mark.parametrize("module", [name for name in PUBLISHED if SHIPPED[name].undo])
 def test_an_undo_table_matches_the_published_module(wheel: zipfile.ZipFile, module: str) -> None:
     assert not list(undo_mismatches(SHIPPED[module].undo, documented_options(wheel, "modules", module)))
 
@@ -84,7 +85,7 @@ REMOVED_BY_NAME = [name for name, each in SHIPPED.items() if (each.undo or {}).g
 UNSAFE = {"community.general.ini_file": ["values"], "community.postgresql.postgresql_pg_hba": ["rules"]}
 
 
-@pytest.mark.parametrize("module", [name for name in REMOVED_BY_NAME if "ansible.mysql." not in name])
+@pytest.mark.parametrize("module", [name for name in REMOVED_BY_NAME if name in PUBLISHED])
 def test_each_published_option_is_known_unless_it_is_unsafe(wheel: zipfile.ZipFile, module: str) -> None:
     options = documented_options(wheel, "modules", module)
     args = {word: "x" for name, each in options.items() for word in (name, *each.get("aliases", ()))}
@@ -104,7 +105,7 @@ def test_a_by_id_table_matches_the_published_modules(wheel: zipfile.ZipFile, mod
     assert {*table.read_args, *table.connection} <= spellings(table.read)
 
 
-@pytest.mark.parametrize("module", [name for name in SHIPPED if not name.startswith("ansible.mysql.")])
+@pytest.mark.parametrize("module", PUBLISHED)
 def test_a_declaration_matches_the_published_module(wheel: zipfile.ZipFile, module: str) -> None:
     assert sorted(set(mismatches(SHIPPED[module], documented_options(wheel, "modules", module)))) == EXPECTED.get(
         module, []

@@ -83,7 +83,7 @@ class Declaration:
     file: str = ""
     link: Sequence[str] = ()
     whole_file: Sequence[str] = ()
-    needs: Mapping[str, str] = field(default_factory=dict[str, str])
+    needs: Mapping[str, str | Sequence[str]] = field(default_factory=dict[str, str])
     endpoint: Sequence[str] = ()
     place: Sequence[str] = ()
     harmless: Sequence[str] | None = None
@@ -122,8 +122,9 @@ class Declaration:
         needs = [(self.kind, name) for name in sorted(other_names.difference(single_calls))]
         if _is_path(self.only_file(args)):
             needs.append(("path", self.only_file(args)))
-        for kind, option in self.needs.items():
-            needed = map(str.strip, _option_text(args, option).split(","))
+        for kind, options in self.needs.items():
+            texts = (_option_text(args, option) for option in ([options] if isinstance(options, str) else options))
+            needed = map(str.strip, ",".join(texts).split(","))
             needs += [(str(kind), name + instance) for name in needed if name]
         attributes = {_spellings(option)[0]: _option_text(args, option) for option in self.attributes}
         return DesiredResources(
@@ -151,8 +152,10 @@ class Declaration:
         """
         each = [self.each] if self.each else []
         _, instance = self._scope(args)
+        # An option that is omitted and has no default, as `objs` may be, leaves its part of the name empty.
+        lists = [option for option in self.lists if "=" in option or args.get(_spelling_in(args, option)) is not None]
         calls: dict[str, ModuleOptions] = {}
-        for items in product(*(_items_of(args, option) for option in (*self.lists, *each))):
+        for items in product(*(_items_of(args, option) for option in (*lists, *each))):
             call = {**args, **dict(items)}
             name = ":".join(_option_text(call, option) for option in (*self.identity, *each)).strip(":")
             if name or not self.identity:
@@ -365,7 +368,9 @@ def _are_values(value: Any) -> bool:
 
 
 def _are_needs(value: Any) -> bool:
-    return is_map(value) and all(is_name(kind) and _is_option(option) for kind, option in value.items())
+    return is_map(value) and all(
+        is_name(kind) and (_is_option(option) or _are_options(option)) for kind, option in value.items()
+    )
 
 
 def _are_patterns(value: Any) -> bool:

@@ -274,6 +274,18 @@ pyplay_resources:
     attributes: [version]
     created: {queries: '^\["CREATE EXTENSION'}
     undo: {remove: {state: absent, cascade: false}, data: true}
+  community.postgresql.postgresql_membership:
+    kind: postgresql_membership
+    identity: &membership [groups|group|source_role|source_roles, target_roles|target_role|user|users]
+    lists: *membership
+    needs: {postgresql_role: *membership}
+    endpoint: *postgresql
+    replicated: true
+    place: *postgresql_place
+    harmless: [*postgresql_login, *postgresql_tls, login_db|db, fail_on_role]
+    actions: {state: [exact]}  # it also revokes the memberships that it does not name
+    created: {queries: 'GRANT \\"{groups}\\" TO \\"{target_roles}\\"'}
+    undo: {remove: {state: absent, fail_on_role: false}}
   community.postgresql.postgresql_pg_hba:
     kind: postgresql_access_rule
     file: dest
@@ -289,13 +301,14 @@ pyplay_resources:
     undo: {remove: {state: absent, backup: false}, if_unchanged: true, unless: {overwrite: [true]}}
   community.postgresql.postgresql_privs:
     kind: postgresql_grant
-    identity: [login_db|db|database, type=table, schema, objs|obj, privs|priv]
+    identity: [session_role, target_roles, login_db|db|database, type=table, schema, objs|obj, privs|priv]
+    lists: [target_roles, objs|obj]  # one that no longer exists would fail the revocation of all
     each: roles|role
-    needs: {postgresql_role: roles|role}
+    needs: {postgresql_role: [roles|role, target_roles]}
     endpoint: *postgresql
     replicated: true
     place: *postgresql_place
-    harmless: [*postgresql_login, *postgresql_tls, target_roles, grant_option|admin_option, fail_on_role]
+    harmless: [*postgresql_login, *postgresql_tls, grant_option|admin_option, fail_on_role]
     # Grants overlap, so revoking one could take a privilege that another task grants to a role which stays.
     undo: {remove: {state: absent, fail_on_role: false}, only_with: postgresql_role}
   community.postgresql.postgresql_schema:
@@ -363,3 +376,8 @@ pyplay_resources:
   ansible.mysql.mysql_db: *mysql_db
   ansible.mysql.mysql_user: *mysql_user
   ansible.mysql.mysql_variables: *mysql_variables
+  # These have the kinds of the MySQL modules, so that a task can change its collection and keep its resources.
+  ansible.mariadb.mariadb_db: *mysql_db
+  ansible.mariadb.mariadb_user: *mysql_user
+  ansible.mariadb.mariadb_variables: *mysql_variables
+  ansible.mariadb.mariadb_role: {kind: mysql_role, identity: [name], endpoint: *mysql, replicated: true}

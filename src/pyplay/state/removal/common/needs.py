@@ -1,5 +1,6 @@
 """Find the dependencies of a recorded resource: its directories, what its task has stated, and its task's users."""
 
+import re
 from collections.abc import Iterable
 
 from pyplay.base.source.shapes import JsonObject
@@ -14,8 +15,8 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
     contains `resource` itself.
     """
     needs = set(stated)
-    if resource.kind == "postgresql_grant":  # its task states all its roles, but each role has its own grant
-        needs = {need for need in needs if resource.identity.endswith(f":{need.identity}")}
+    if resource.kind in ("postgresql_grant", "postgresql_membership"):  # its task states the roles of all its grants
+        needs = {need for need in needs if _has_role(resource, need.identity)}
     paths = [candidate.identity for candidate in (resource, *needs) if kind_of(candidate.kind).is_container]
     if resource.kind == "mount":
         _fstab, _, mount_point = resource.identity.partition("#")
@@ -28,6 +29,16 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
             needs.update((ResourceId("path", ancestor), ResourceId("checkout", ancestor)))
             ancestor = ancestor.rpartition("/")[0]
     return needs - {resource, ResourceId("checkout", resource.identity)}
+
+
+def _has_role(grant: ResourceId, role: str) -> bool:
+    """Whether `role` gets `grant`, or is its group, or owns the future objects that it is about."""
+    if grant.identity.endswith(f":{role}"):
+        return True
+    name = re.sub(r"@\d+$", "", role)  # without the server's port
+    if grant.kind == "postgresql_membership":
+        return grant.identity.startswith(f"{name}:")
+    return bool(re.search(rf"(^|:){re.escape(name)}:[^:]+:default_privs:", grant.identity))
 
 
 def users_of(route: JsonObject) -> list[ResourceId]:
