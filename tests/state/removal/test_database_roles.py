@@ -38,6 +38,12 @@ def test_each_grant_has_a_name_and_needs_its_own_roles(module, arguments, needs)
     assert found == needs
 
 
+def test_a_call_is_narrowed_to_the_role_of_a_grant_with_an_earlier_name():
+    privs = SHIPPED["community.postgresql.postgresql_privs"]
+    call = privs.narrowed(PRIVS | {"objs": "a,b"}, "ann:table::a,b:SELECT:bob")
+    assert list(privs.single_calls(call)) == ["ann:table::a:SELECT:bob", "ann:table::b:SELECT:bob"]
+
+
 @pytest.mark.parametrize("subject", ["db", "user", "variables"])
 def test_a_resource_keeps_its_name_when_its_task_moves_to_mariadb(subject):
     assert SHIPPED[f"ansible.mariadb.mariadb_{subject}"] == SHIPPED[f"ansible.mysql.mysql_{subject}"]
@@ -94,7 +100,7 @@ def test_grants_and_memberships_are_revoked_and_restored(pyplay):
         prune(["ann"], ["shop"])
         assert memberships() == ["shop:ann"]
         assert not database.execute("select from pg_roles where rolname = 'bob'").fetchall()
-        done = pyplay("undo", "--last", "--auto-approve")
+        done = pyplay("undo", "last", "--auto-approve")
         assert (done.code, memberships()) == (0, ["billing:ann", "billing:bob", "shop:ann", "shop:bob"]), done
         assert len(database.execute("select from pg_default_acl").fetchall()) == 2
         database.execute("drop table carts")

@@ -162,6 +162,12 @@ class Declaration:
                 calls[(name or "system") + instance] = call
         return calls
 
+    def narrowed(self, args: ModuleOptions, name: str) -> ModuleOptions:
+        """Return `args` with only the item of `each` that ends `name`, which may be from an earlier description."""
+        _, instance = self._scope(args)
+        items = _items_of(args, self.each) if self.each else []
+        return {**args, **{option: item for option, item in items if name.endswith(f":{item}{instance}")}}
+
     def _signs(self, call: ModuleOptions) -> dict[str, str]:
         """Return `created`, with the values that `call` has for `lists` in place of their placeholders."""
         signs = dict(self.created)
@@ -206,7 +212,8 @@ class Declaration:
         if self.file or self.link or is_watched:
             return True
         undo: Mapping[str, Any] = self.undo or {}
-        if undo.get("only_with") or has_any_value(args, undo.get("unless", {})) or self.unknown_options(args):
+        is_never_alone = undo.get("only_with") and not self.created
+        if is_never_alone or has_any_value(args, undo.get("unless", {})) or self.unknown_options(args):
             return False
 
         def can_revert(change: Resource) -> bool:

@@ -285,7 +285,7 @@ pyplay_resources:
     harmless: [*postgresql_login, *postgresql_tls, login_db|db, fail_on_role]
     actions: {state: [exact]}  # it also revokes the memberships that it does not name
     created: {queries: 'GRANT \\"{groups}\\" TO \\"{target_roles}\\"'}
-    undo: {remove: {state: absent, fail_on_role: false}}
+    undo: {remove: {state: absent, fail_on_role: false}, only_with: postgresql_role}
   community.postgresql.postgresql_pg_hba:
     kind: postgresql_access_rule
     file: dest

@@ -50,7 +50,7 @@ def creating_call(
         reason = "it stands for several resources, and some may have existed before"
     if reason and not (removal.force or removal.returns):
         return RemovalAnswer(Status.LEFT, f"cannot be undone: {reason}", obstacle=Obstacle.CHANGED)
-    return single_call or call
+    return single_call or declaration.narrowed(call, identity)
 
 
 class RevertingCall:

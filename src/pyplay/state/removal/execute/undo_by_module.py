@@ -148,9 +148,17 @@ class UndoByModule:
             return ""
         return lost_as_a_whole(removal, self._revert.recorded) or kind_of(removal.key.kind).lost_by_removal
 
+    def _as_recorded(self, resources: Collection[Resource]) -> Collection[Resource]:
+        """Return `resources`. Those into which a changed description has split the recorded grant get its name."""
+        own = self._removal.key.id
+        if not self._removal.rule.only_with or any(resource.id == own for resource in resources):
+            return resources
+        role = ":" + own.identity.rpartition(":")[2]
+        return [replace(each, id=own) if each.id.identity.endswith(role) else each for each in resources]
+
     def _change_among(self, resources: Collection[Resource]) -> Resource:
         """Return the change of the removal's own resource. A service that is only stopped counts as removed, too."""
-        change = next(resource for resource in resources if resource.id == self._removal.key.id)
+        change = next(resource for resource in self._as_recorded(resources) if resource.id == self._removal.key.id)
         if self._removal.disposition is Disposition.REMOVE:
             return with_loss(replace(change, after=None), self._loss())
         return replace(change, after={**(change.before or {}), **(change.after or {})})
@@ -178,7 +186,8 @@ class UndoByModule:
     def _reason_to_skip(self, probe: Finding, leaving: Collection[ResourceId]) -> RemovalAnswer | None:
         """Return the outcome if the `probe` shows that the call is unnecessary or unsafe; otherwise None."""
         removal = self._removal
-        target = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
+        resources = self._as_recorded(probe.resources)
+        target = next((resource for resource in resources if resource.id == removal.key.id), None)
         # The ledger has the resource as existing, but the host does not have it.
         if target is not None and target.before is None and removal.entry.attributes is not None:
             return _not_restorable_yet("it no longer exists") if removal.returns else RemovalAnswer(Status.GONE)
@@ -189,7 +198,7 @@ class UndoByModule:
             if target is not None and "side_by_side" in (target.before or ()):
                 return RemovalAnswer(Status.LEFT, "several versions are installed side by side")
             return RemovalAnswer(Status.GONE)
-        affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in probe.resources)
+        affects_others = any(_is_affected(resource) and resource.id not in leaving for resource in resources)
         if target is None or affects_others:
             return RemovalAnswer(Status.LEFT, "the module would also change another resource")
         return self._reason_to_leave(target)

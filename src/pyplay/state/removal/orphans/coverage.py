@@ -53,10 +53,11 @@ class PlanCoverage:
         """Return the arguments of the call that has made `claim`, or none if they cannot be decrypted."""
         return self._remover.ledger.arguments(claim.arguments) or {}
 
-    def described_names(self, claim: Claim) -> Collection[str]:
+    def described_names(self, entry: LedgerEntry, claim: Claim) -> Collection[str]:
         """Return the names that the module's description, which may have changed, gives the resources of the call."""
         declaration = traits_of(claim.action).is_third_party and self._remover.rules.declaration(claim)
-        return declaration.single_calls(self.arguments_of(claim)) if declaration else ()
+        call = declaration and declaration.narrowed(self.arguments_of(claim), entry.key.identity)
+        return declaration.single_calls(call) if declaration and call else ()
 
     @cached_property
     def loaded(self) -> LoadedTasks:

@@ -167,7 +167,7 @@ class ScopeClaims:
         """Whether the plan has the task of an implied claim, or all that the claim's call manages under other names."""
         if claim.implied:
             return stable_address(claim.address) in self._planned_addresses(claim.host)
-        names = () if self.manages(entry) else self._coverage.described_names(claim)
+        names = () if self.manages(entry) else self._coverage.described_names(entry, claim)
         return bool(names) and all(ResourceId(entry.key.kind, name) in self._steps_by_resource for name in names)
 
     def _only_restores(self, entry: LedgerEntry, claim: Claim) -> bool:
