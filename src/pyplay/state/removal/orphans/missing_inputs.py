@@ -89,10 +89,7 @@ class InputComparison:
             self._reads[now.kind, now.name][read] = now
         self._misspellings = Misspellings(project, self._root, portable_reads)
         self._required = [(kind, name) for kind, name in self._reads if kind in _MUST_EXIST]
-        self._state_doubts: dict[Read, str] = {}
-        for read in portable_reads:
-            if doubt := self._state_doubt(read):
-                self._state_doubts[read] = doubt
+        self._state_doubts = frozenset((read, doubt) for read in portable_reads if (doubt := self._state_doubt(read)))
         options = (Read(read_log.OPTION, text) for text in project.request.extra_vars if text.startswith("@"))
         self._extra_files = {self.portable(read).name for read in options}  # each `@FILE` that `-e` names now
         self.missing_inputs = cache(self._missing_inputs)
@@ -117,7 +114,7 @@ class InputComparison:
             self._project, self._ledger, inventory_sources, lambda path: self._git.has_deleted(path, commit)
         )
         conditions = record.conditions if record else frozenset[tuple[str, Read]]()
-        return MissingInputs(inventory, frozenset(doubts.items()), conditions, frozenset(self._state_doubts.items()))
+        return MissingInputs(inventory, frozenset(doubts.items()), conditions, self._state_doubts)
 
     def _sources_to_check(self, record: ReadRecord) -> dict[_Input, set[str]]:
         """Return the sources of each input in `record`, without those of variables that cannot be missing."""

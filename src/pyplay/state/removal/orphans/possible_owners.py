@@ -68,7 +68,7 @@ class PossibleOwners:
 
     def given_name(self, steps: Sequence[tuple[Step, set[str]]], entry: LedgerEntry, claim: Claim) -> list[Step]:
         """Return the `steps` whose texts have the resource's identity, or all that the claim's call has given of it."""
-        arguments = self._coverage.arguments_of(claim) if steps else {}
+        arguments: ModuleOptions = self._coverage.arguments_of(claim) if steps else {}
         parts = argument_texts(arguments).intersection(re.split("[:#@]", entry.key.identity))
         names = {entry.key.identity, _subject_in(arguments), *_endings(entry.key.identity)}
         return [step for step, texts in steps if names & texts or (parts and parts <= texts)]

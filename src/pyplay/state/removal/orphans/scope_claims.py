@@ -12,7 +12,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator
 from fnmatch import fnmatchcase
-from functools import cache, cached_property
+from functools import cached_property
 
 from pyplay.base.source.booleans import read_boolean
 from pyplay.language.playbook.action_table import traits_of
@@ -50,11 +50,11 @@ class ScopeClaims:
         self._entries = entries
         self.stack = coverage.stack
         self.owners = PossibleOwners(coverage, entries)
-        self._planned_addresses = cache(lambda host: set(map(stable_address, coverage.steps_by_address(host))))
         self._claimed_by_others: dict[tuple[Key, str, str], bool] = {}  # by resource, stack and host
         self._evidence: dict[tuple[Key, tuple[str, ...]], Evidence] = {}  # by resource and claimant
         self._hosts = tuple(hosts)
         steps = [(host, step) for host in self._hosts for step in coverage.plan.hosts[host].steps]
+        self._planned_tasks = {(host, stable_address(step.address)) for host, step in steps}
         # The steps whose calls run on this machine.
         self._local_steps = [step for host, step in steps if (step.scope or host) == scope]
         # Each resource of this scope that the plan manages, with its host and step.
@@ -166,7 +166,7 @@ class ScopeClaims:
     def _is_still_made(self, entry: LedgerEntry, claim: Claim) -> bool:
         """Whether the plan has the task of an implied claim, or all that the claim's call manages under other names."""
         if claim.implied:
-            return stable_address(claim.address) in self._planned_addresses(claim.host)
+            return (claim.host, stable_address(claim.address)) in self._planned_tasks
         names = () if self.manages(entry) else self._coverage.described_names(entry, claim)
         return bool(names) and all(ResourceId(entry.key.kind, name) in self._steps_by_resource for name in names)
 

@@ -98,7 +98,7 @@ class UncertainTasks:
         doubts.all_variables = doubts.all_variables or self.missing_tasks
         self._includes = IncludeReader(project)
         self.of = cache(self._find)
-        self.third_party = cache(lambda host: with_texts(task.step for task in self.of(host)))
+        self.third_party = cache(self._find_third_party)
         self._with_included = cache(self._find_included)  # hosts share the result
 
         # Filled by `_follow_run`, below.
@@ -262,6 +262,9 @@ class UncertainTasks:
         steps = self._plan.hosts.get(host, HostPlan()).steps
         from_steps = (TaskWithDoubt(step, doubt) for step in steps if (doubt := _doubt_of_step(step)))
         return [*from_steps, *self.from_task_text(host)]
+
+    def _find_third_party(self, host: str) -> list[tuple[Step, set[str]]]:
+        return with_texts(task.step for task in self.of(host))
 
     def from_task_text(self, host: str) -> Iterator[TaskWithDoubt]:
         """Yield each task with a doubt on `host`, and those that it may include, with steps made from their text."""
