@@ -100,7 +100,7 @@ def test_grants_and_memberships_are_revoked_and_restored(pyplay):
         prune(["ann"], ["shop"])
         assert memberships() == ["shop:ann"]
         assert not database.execute("select from pg_roles where rolname = 'bob'").fetchall()
-        done = pyplay("undo", "last", "--auto-approve")
+        done = pyplay("undo", "last", "-clocal", "-ia,", "--auto-approve")
         assert (done.code, memberships()) == (0, ["billing:ann", "billing:bob", "shop:ann", "shop:bob"]), done
         assert len(database.execute("select from pg_default_acl").fetchall()) == 2
         database.execute("drop table carts")
