@@ -19,9 +19,9 @@ def write(pyplay, *plays):
     )
 
 
-def apply(pyplay, *words):
+def apply(pyplay, *words, code=0):
     done = pyplay("apply", "site.yml", "-clocal", "--auto-approve", *words)
-    assert done.code == 0, done
+    assert done.code == code, done
     return done.out
 
 

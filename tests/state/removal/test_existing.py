@@ -226,7 +226,7 @@ def test_the_one_suggested_command_removes_all_that_is_safe(pyplay, words):
 def test_no_command_is_suggested_that_would_lack_a_variable(pyplay):
     adopt(pyplay, copy("a"))
     play(pyplay)
-    said = apply(pyplay, "--prune", "-etoken=Zq7canary")
+    said = apply(pyplay, "--prune", "-etoken=Zq7canary", code=2)
     assert ("add --prune-existing '*' to `pyplay apply`" in said, "Zq7canary" in said) == (True, False)
 
 
@@ -238,7 +238,7 @@ def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pypl
     adopt(pyplay, copy("other"), roles=["mail"])
     before = files(pyplay)
     play(pyplay)
-    said = apply(pyplay, "--prune")
+    said = apply(pyplay, "--prune", code=2)
     of_role, of_task = sorted(advice(said), key=len, reverse=True)
     assert (f"'info root' in {pyplay.root}/t/table" in of_role, "pyplay destroy" in said) == (True, False)
     assert (of_role.endswith("(role mail)."), of_task.endswith("(task 'other').")) == (True, True)
@@ -256,7 +256,7 @@ def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pypl
 def test_the_text_of_a_secret_or_private_line_is_not_shown(pyplay, task, options):
     adopt(pyplay, lines("first", "token Zq7canary", **options) | task)
     play(pyplay, lines("first", **options) | task)
-    said = apply(pyplay, "--prune")
+    said = apply(pyplay, "--prune", code=2)
     assert (len(advice(said)), "Zq7canary" in said) == (1, False), said
 
 
@@ -282,7 +282,7 @@ def test_a_name_takes_only_orphans_that_are_as_the_last_apply_found_them(pyplay)
     assert pyplay("plan", "site.yml", "--prune-existing=Sites", "--prune-existing=Typo", "-op.plan").code == 0
     said = pyplay("show", "p.plan").out
     assert ("was modified" in said, "'Typo' matches no orphan" in said) == (True, True), said
-    assert pyplay("apply", "p.plan").code == 0
+    assert pyplay("apply", "p.plan").code == 2
     assert files(pyplay) == {"stays": "x", "edited": "by hand"}
 
 
@@ -295,10 +295,10 @@ def test_the_setting_acts_only_in_a_prune_and_what_it_cannot_take_is_no_work(pyp
     play(pyplay)
     apply(pyplay)
     assert len(files(pyplay)) == 3
-    apply(pyplay, "--prune")
+    apply(pyplay, "--prune", code=2)
     assert files(pyplay).keys() == {"edited", "other"}
     assert pyplay("plan", "site.yml", "--prune", "--exit-code").code == 0
-    apply(pyplay, "--prune")
+    apply(pyplay, "--prune", code=2)
 
 
 @pytest.mark.full
@@ -306,7 +306,7 @@ def test_the_setting_acts_only_in_a_prune_and_what_it_cannot_take_is_no_work(pyp
 def test_a_left_resource_is_pruned_after_ledger_own(pyplay):
     adopt(pyplay, copy("a", notify="Reload"))
     play(pyplay)
-    apply(pyplay, "--prune")
+    apply(pyplay, "--prune", code=2)
     assert pyplay("ledger", "own", "*/t/a").code == 0
     apply(pyplay, "--prune")
     assert (files(pyplay), (pyplay.root / "reloaded").exists()) == ({}, True)
@@ -327,7 +327,7 @@ def test_a_prune_does_not_restore_the_playbooks_own_earlier_values(pyplay, modes
         play(pyplay, *login(password, mode))
         apply(pyplay)
     play(pyplay)
-    apply(pyplay, "--prune")
+    apply(pyplay, "--prune", code=2)
     assert files(pyplay) == {"login": "fresh", "table": "password fresh\n"}
     assert f"{(pyplay.root / 't/login').stat().st_mode & 0o777:04o}" == modes[1]
 

@@ -29,7 +29,7 @@ def left_by_a_prune(pyplay, *words):
     apply(pyplay)
     pyplay.write({"t/edited": "by hand", "t/full/theirs": ""})
     play(pyplay)
-    return apply(pyplay, "--prune", *words)
+    return apply(pyplay, "--prune", *words, code=2)
 
 
 @pytest.mark.full

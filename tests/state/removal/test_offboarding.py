@@ -86,7 +86,7 @@ def test_a_grant_goes_with_its_account_and_only_then(server, is_grant_dropped_fi
     apply(server)
     if is_grant_dropped_first:
         play(server, ACCOUNT)
-        assert "only together with its account" in apply(server, "--prune-existing=*")
+        assert "only together with its account" in apply(server, "--prune-existing=*", code=2)
         assert names(server) == ["ann", "ann.read"]
     play(server)
     apply(server, "--prune")

@@ -63,6 +63,10 @@ FEATURES = {
         {"stat": {"path": "{{ top }}/{{ item }}.seen"}, "register": "found", **LOOP},
         {"command": "touch {{ top }}/{{ item.item }}.seen", "loop": "{{ found.results | rejectattr('stat.exists') }}"},
     ],
+    "table": [
+        FRAGMENTS,
+        {"command": "touch {{ top }}/{{ item.item }}.db", "loop": "{{ parts.results }}", "when": "item.changed"},
+    ],
     "missing": [
         {"command": "ls {{ top }}/parts", "register": "found", "changed_when": False},
         {"command": "touch {{ top }}/parts/{{ item }}", "loop": "{{ ['x', 'y'] | difference(found.stdout_lines) }}"},

@@ -73,12 +73,11 @@ class GoneTasks:
             ruling = ruling_on_task(evidence._replace(has_record=True, has_same_sources=True))
             return left if ruling.has_ended else None
         evaluation = self._coverage.deciding_evaluation(claim)
-        if evaluation is None or evaluation.unfinished or effect.notified_by:
+        # An undecided task has no items if its loop is what the plan cannot evaluate.
+        if evaluation is None or (evaluation.unfinished and not evaluation.loop_items) or effect.notified_by:
             return None
         task = evaluation.task
-        is_include = stable_address(task.address) != stable_address(
-            effect.address
-        )  # it has kept the host from the task
+        is_include = stable_address(task.address) != stable_address(effect.address)  # it has not loaded the task
         if is_include or (evaluation.reads.false_conditions and evaluation.is_skipped and not evaluation.loop_items):
             is_dropped = is_include and task.loop is not None and not evaluation.reads.false_conditions
             return replace(left, is_dropped=is_dropped) if doubts.is_decision(evaluation) else None
@@ -88,18 +87,19 @@ class GoneTasks:
 
     def _has_dropped(self, effect: Effect, evaluation: Evaluation, doubts: RemainingDoubts) -> bool:
         """Whether the loop of `evaluation` lacks the item of `effect`, and so does each loop whose results it reads."""
-        findings = doubts.findings_of_loop(evaluation)
-        if findings is None or not {effect.item, UNKNOWN_ITEM}.isdisjoint(evaluation.loop_items):
+        findings, items = doubts.findings_of_loop(evaluation), evaluation.loop_items
+        if findings is None or effect.item in items:
             return False
-        for address in findings - {evaluation.task.address}:
-            source = self._trace.by_host[effect.host].get(address)
+        sources = [self._trace.by_host[effect.host].get(address) for address in findings - {evaluation.task.address}]
+        for source in sources:
             if source is None or source.task.loop is None or doubts.findings_of_loop(source) is None:
                 return False
             # The items must be the results themselves, and not something that the host has listed in them.
-            is_same_loop = set(source.loop_items).issuperset(evaluation.loop_items)
+            is_one_for_one = len(items) == len(source.loop_items) and set(items) <= {*source.loop_items, UNKNOWN_ITEM}
+            is_same_loop = is_one_for_one or set(items) <= set(source.loop_items)
             if not is_same_loop or not {effect.item, UNKNOWN_ITEM}.isdisjoint(source.loop_items):
                 return False
-        return True
+        return bool(sources) or UNKNOWN_ITEM not in items
 
     def _without_declared_files(self, host: str, ended: Sequence[LeftEffect]) -> list[LeftEffect]:
         """Return `ended` without the files that a command of the plan has in `creates`, or that a new task manages."""

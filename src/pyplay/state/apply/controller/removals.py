@@ -46,10 +46,11 @@ lazy from pyplay.state.recording.api import Recording
 class Removals(ApplyFeature):
     """Makes the plan's removals: the old resources of replacements, and the prune."""
 
+    _derived: DerivedFiles | None = None
+
     def observing(self, observer: Observer) -> Observer:
         """Let rolling plays prune in their batches, and log the tasks that a prune may have to repeat."""
         self._pruner = self._new_remover()
-        self._derived = None
         if self.apply.plan.orphans.has_work:
             self._derived = DerivedFiles(self._pruner, self.apply.plan, self.recording.stack)
             self.recording.recorder.ledger_view.notes_variable_reads = bool(self._derived.hosts)
