@@ -196,11 +196,11 @@ def test_so_is_that_of_an_include(pyplay):
     "task",
     [
         {"command": "echo restart {{ item }}", **LOOP},
-        {"command": "sh -c true", "when": "'bert' in people"},
+        {"command": f"touch {T}/once", "when": "'bert' in people"},
         {"shell": f"touch {T}/parts/{{{{ item }}}}", "loop": "{{ ['bert'] | difference(found.stdout_lines) }}"},
     ],
 )
-def test_a_restart_a_command_without_files_and_work_that_is_done_fail_no_prune(pyplay, task):
+def test_a_restart_a_command_that_is_switched_off_and_work_that_is_done_fail_no_prune(pyplay, task):
     done = drop_bert(
         pyplay, {"tasks": [{"command": f"ls {T}/parts", "register": "found", "changed_when": False}, task]}
     )

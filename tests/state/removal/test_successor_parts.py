@@ -39,6 +39,6 @@ def test_only_the_lines_of_the_old_task_go(pyplay):
     apply(pyplay, "-ia,")
     pyplay.write({"t/edited_by_hand": "k=0\na=mine\n", "t/deleted_by_hand": "k=0\n"})
     write(pyplay, {"tasks": [task(name, *new) for name, (_, new, _) in CASES.items()]})
-    assert "another task manages the same lines" in apply(pyplay, "-ia,", "--prune")
+    assert "another task manages the same lines" in apply(pyplay, "-ia,", "--prune", code=2)
     for name, (_, _, lines) in CASES.items():
         assert (pyplay.root / "t" / name).read_text() == lines.replace(" ", "\n") + "\n", name

@@ -79,8 +79,10 @@ class GoneTasks:
         task = evaluation.task
         is_include = stable_address(task.address) != stable_address(effect.address)  # it has not loaded the task
         if is_include or (evaluation.reads.false_conditions and evaluation.is_skipped and not evaluation.loop_items):
-            is_dropped = is_include and task.loop is not None and not evaluation.reads.false_conditions
-            return replace(left, is_dropped=is_dropped) if doubts.is_decision(evaluation) else None
+            is_off = bool(evaluation.reads.false_conditions)
+            if not doubts.is_decision(evaluation) or (is_off and not evaluation.reads.guards):  # as with `when: false`
+                return None
+            return replace(left, is_off=is_off, is_dropped=task.loop is not None and not is_off)
         if effect.item and task.loop is not None and self._has_dropped(effect, evaluation, doubts):
             return replace(left, is_dropped=True)
         return None

@@ -279,16 +279,20 @@ def by_machine(removals: Iterable[Removal]) -> dict[str, list[Removal]]:
 
 @dataclass(frozen=True, slots=True)
 class LeftEffect:
-    """An `effect` on `machine` whose task or loop item is gone. `is_dropped` says that only the item is."""
+    """An `effect` on `machine` whose task or loop item is gone. `is_dropped` says that only the item is.
+
+    If its task `is_off`, a variable now skips that. This is also usual for a command that was meant to run once.
+    """
 
     machine: str
     effect: Effect
     is_dropped: bool = False
+    is_off: bool = False
 
     @property
     def fails_prune(self) -> bool:
         """Whether a prune exits with 2 for it. A deleted task without any known file may have been a mere restart."""
-        return (self.is_dropped or bool(self.effect.files)) and not self.effect.is_harmless
+        return (self.is_dropped or bool(self.effect.files)) and not (self.is_off or self.effect.is_harmless)
 
     @property
     def claim(self) -> Claim:
