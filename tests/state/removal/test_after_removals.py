@@ -9,7 +9,7 @@ from pyplay.ledger.kinds.observed import Effect
 from pyplay.state.plan.model.steps import Step, Verdict
 from pyplay.state.recording.controller.effects import following_tasks
 from pyplay.state.recording.worker.loop_items import _name_of
-from pyplay.state.removal.common.readers import ChangedPaths
+from pyplay.state.removal.common.readers import ChangedPaths, is_repeatable
 
 long, full = pytest.mark.long, pytest.mark.full
 T = "{{ playbook_dir }}/t"
@@ -44,30 +44,43 @@ def read(pyplay, name):
 
 
 @pytest.mark.parametrize(
-    ("action", "verdict", "arguments", "is_harmless", "expected"),
+    ("action", "arguments", "reads", "repeats"),
     [
-        ("find", Verdict.READ, {"paths": ["/etc"]}, False, True),
-        ("find", Verdict.READ, {"paths": "/etc/other"}, False, False),
-        ("stat", Verdict.READ, {"path": "/etc/app.d/bert"}, False, True),
-        ("stat", Verdict.READ, {"path": "/etc/app.d"}, False, False),
-        ("command", Verdict.ACTION, {"_raw_params": "ls /etc/app.d/"}, True, True),
-        ("command", Verdict.ACTION, {"_raw_params": "/usr/bin/migrate /etc/app.d"}, False, False),
-        ("shell", Verdict.ACTION, {"_raw_params": "cat /etc/app.d/* >/etc/app"}, False, True),
-        ("shell", Verdict.ACTION, {"_raw_params": "cat * >/etc/app", "chdir": "/etc/app.d"}, False, True),
-        ("shell", Verdict.ACTION, {"_raw_params": "cat /etc/app.d/*.conf > /etc/app"}, False, False),
+        ("find", {"paths": ["/etc"]}, True, True),
+        ("find", {"paths": "/etc/other"}, False, True),
+        ("stat", {"path": "/etc/app.d/bert"}, True, True),
+        ("stat", {"path": "/etc/app.d"}, False, True),
+        ("command", {"_raw_params": "ls /etc/app.d/"}, True, True),
+        ("command", {"_raw_params": "/usr/bin/migrate /etc/app.d"}, True, False),
+        ("shell", {"_raw_params": "cat /etc/app.d/* >/etc/app 2>/dev/null"}, True, True),
+        ("shell", {"_raw_params": "cat /etc/app.d/* >> /etc/app"}, True, False),
+        ("shell", {"_raw_params": "deploy /etc/app.d > /var/log/deploy"}, True, False),
+        ("shell", {"_raw_params": "cat /etc/app.d/*.conf > /etc/app"}, False, True),
     ],
 )
-def test_which_steps_read_a_removed_path(action, verdict, arguments, is_harmless, expected):
+def test_which_steps_read_a_removed_path_and_which_may_run_twice(action, arguments, reads, repeats):
     paths = ChangedPaths()
     paths.add("web1", ["/etc/app.d/bert"])
-    step = Step(address="", action=action, verdict=verdict, arguments=arguments, harmless=is_harmless)
-    assert (paths.are_read_by("web1", step), paths.are_read_by("web2", step)) == (expected, False)
+    verdict = Verdict.READ if action in ("find", "stat") else Verdict.ACTION
+    step = Step(address="", action=action, verdict=verdict, arguments=arguments)
+    assert (paths.are_read_by("web1", step), paths.are_read_by("web2", step)) == (reads, False)
+    assert is_repeatable(step) == repeats
+
+
+@full
+@long
+def test_a_command_with_other_effects_does_not_run_twice_and_its_file_is_named(pyplay):
+    tasks = [PARTS, {"shell": f"cat {T}/parts/* >> {T}/log"}, {"shell": f"echo invoice >> {T}/log 2>/dev/null"}]
+    done = drop_bert(pyplay, {"tasks": tasks})
+    assert (done.code, read(pyplay, "log")) == (2, "anna\nbert\ninvoice\n"), done
+    assert f"{pyplay.root}/t/log may be out of date" in done.out
 
 
 @long
 def test_a_rolling_play_derives_the_file_and_loads_it_once_before_the_host_returns(pyplay):
     around = {"pre_tasks": [{"shell": f"echo drain >> {T}/log"}], "post_tasks": [{"shell": f"echo return >> {T}/log"}]}
-    done = drop_bert(pyplay, {"serial": 1, "tasks": [PARTS | {"notify": "Load"}, JOIN], "handlers": [LOAD], **around})
+    pyplay.write({"roles/app/tasks/main.yml": json.dumps([PARTS | {"notify": "Load"}, JOIN])})
+    done = drop_bert(pyplay, {"serial": 1, "roles": ["app"], "handlers": [LOAD], **around})
     assert (done.code, read(pyplay, "log")) == (0, "drain\nload anna\nreturn\n"), done
 
 
@@ -196,6 +209,8 @@ def test_so_is_that_of_an_include(pyplay):
     "task",
     [
         {"command": "echo restart {{ item }}", **LOOP},
+        {"command": "{{ item }}", "loop": ["sh -c 'true {{ people[-1] }}'"]},
+        {"shell": f"echo {{{{ item }}}} > {T}/version", "loop": "{{ people[-1:] }}"},
         {"command": f"touch {T}/once", "when": "'bert' in people"},
         {"shell": f"touch {T}/parts/{{{{ item }}}}", "loop": "{{ ['bert'] | difference(found.stdout_lines) }}"},
     ],

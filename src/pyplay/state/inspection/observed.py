@@ -44,6 +44,7 @@ def forget_effects(ledger: Ledger, effects: Collection[tuple[str, str]]) -> None
         ended = [each for each in recorded.effects if (machine, each.id) in effects]
         recorded.effects = [each for each in recorded.effects if (machine, each.id) not in effects]
         created = {file.path for each in ended for file in each.files if not file.before}
+        recorded.created |= dict.fromkeys(sorted(created))  # a link among them still goes with its target
         created -= {file.path for each in recorded.effects for file in each.files}
         recorded.drop(lambda file: file.path in created)
 

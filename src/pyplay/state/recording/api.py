@@ -16,7 +16,7 @@ Each command needs only a few of these, so all imports are lazy.
 # pyright: reportUnusedImport=false
 
 lazy from pyplay.state.recording.controller.applied_actions import AppliedActions, is_action
-lazy from pyplay.state.recording.controller.done_commands import command_paths_of, replacing_command_paths
+lazy from pyplay.state.recording.controller.done_commands import deciding_paths, replacing_command_paths
 lazy from pyplay.state.recording.controller.effects import NewEffects, following_tasks, task_texts
 lazy from pyplay.state.recording.controller.first_reading import read_unchecked
 lazy from pyplay.state.recording.controller.first_scans import FirstScans

@@ -12,8 +12,9 @@ from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.kinds.observed import Effect
 from pyplay.ledger.model import ACTION, Key, LedgerEntry
 from pyplay.state.plan.model.removals import LeftEffect
-from pyplay.state.recording.api import command_paths_of, following_tasks, task_texts
+from pyplay.state.recording.api import deciding_paths, following_tasks, task_texts
 from pyplay.state.recording.worker.api import UNKNOWN_ITEM
+from pyplay.state.removal.common.readers import overwritten_by
 from pyplay.state.removal.left_effects import with_files
 from pyplay.state.removal.orphans.evidence import ruling_on_task
 lazy from pyplay.state.removal.execute.remover import Remover
@@ -104,9 +105,10 @@ class GoneTasks:
         return bool(sources) or UNKNOWN_ITEM not in items
 
     def _without_declared_files(self, host: str, ended: Sequence[LeftEffect]) -> list[LeftEffect]:
-        """Return `ended` without the files that a command of the plan has in `creates`, or that a new task manages."""
-        steps, secrets = self._coverage.plan.hosts[host].steps, self._remover.project.secrets
-        created = {each.path for step in steps for each in command_paths_of("", host, step, secrets)}
+        """Return `ended` without the files that a command of the plan writes, or that a new task manages."""
+        steps = self._coverage.plan.hosts[host].steps
+        created = {path for step in steps for _, path in deciding_paths(step)}
+        created.update(path for step in steps for path in overwritten_by(step))
         managed = {resource.id.identity for step in steps for resource in step.managed}
         return with_files(
             ended, lambda left, file: file.path not in created and (left.is_dropped or file.path not in managed)

@@ -81,7 +81,9 @@ def remaining(remover: Remover, ended: Sequence[LeftEffect], removals: Sequence[
         is_taken_over = entry.claims and not (file.before or left.is_dropped)
         return not (is_taken_over or _sets_content(entry))
 
-    deleted_links = {(removal.key.scope, link.path) for removal in removals for link in removal.own_links}
+    deleted_links = {
+        (removal.key.scope, link.path) for removal in removals for link in removal.own_links if not link.may_move
+    }
     unmanaged = with_files(ended, stays_unmanaged)
     return still_there(
         remover, with_files(unmanaged, lambda left, file: (left.machine, file.path) not in deleted_links)

@@ -12,7 +12,7 @@ from pyplay.language.playbook.addresses import Address
 from pyplay.state.plan.model.removals import Removal, by_machine
 from pyplay.state.plan.model.steps import CONTROLLER, Plan, Step, Verdict
 from pyplay.state.removal.common.order import RemovalOrder
-from pyplay.state.removal.common.readers import ChangedPaths, only_looks
+from pyplay.state.removal.common.readers import ChangedPaths, is_repeatable, only_looks
 from pyplay.state.removal.execute.handler_variables import registered_variables
 from pyplay.state.removal.execute.notified_handlers import read_by_handlers
 lazy from pyplay.state.removal.execute.remover import Remover
@@ -34,7 +34,7 @@ def with_rolling_plays(remover: Remover, plan: Plan, trace: Trace, removals: Seq
 
     def readers_of(removal: Removal) -> list[tuple[str, Step]]:
         paths = ChangedPaths([removal])
-        return [reader for reader in readers if paths.are_read_by(*reader)]
+        return [(host, step) for host, step in readers if paths.are_read_by(host, step) and is_repeatable(step)]
 
     def may_go_in_batch(removal: Removal) -> bool:
         host, play = removal.claim.host, safe_plays[removal.claim.host]

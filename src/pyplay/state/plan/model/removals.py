@@ -57,11 +57,15 @@ NOTHING_PRESERVED = Preserved()
 
 
 class Link(NamedTuple):
-    """The symbolic link at `path`, whose content is `text`. If `is_hidden`, its path may reveal a secret."""
+    """The symbolic link at `path`, whose content is `text`. If `is_hidden`, its path may reveal a secret.
+
+    If it `may_move`, a command that runs before the removals names it, and may point it elsewhere.
+    """
 
     path: str
     text: str
     is_hidden: bool = False
+    may_move: bool = False
 
     @property
     def shown(self) -> str:

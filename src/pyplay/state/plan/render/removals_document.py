@@ -143,7 +143,11 @@ def _is_shown(removal: Removal) -> bool:
 
 
 def _links_of(removal: Removal) -> str:
-    names = [link.shown for link in removal.own_links if removal.changes]
+    names = [
+        link.shown + " (if it still points here by then)" * link.may_move
+        for link in removal.own_links
+        if removal.changes
+    ]
     return f"together with the link{'s' if names[1:] else ''} {join_names(names)}" if names else ""
 
 

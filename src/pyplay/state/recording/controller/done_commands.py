@@ -36,8 +36,8 @@ class Conditions:
         return reads_state or is_in_such_include or task.kind is TaskKind.HANDLER
 
 
-def command_paths_of(stack: str, host: str, step: Step, secrets: SecretTexts) -> Iterator[CommandPath]:
-    """Yield the paths that decide whether `step` runs, if it is a command."""
+def deciding_paths(step: Step) -> Iterator[tuple[str, str]]:
+    """Yield the options `creates` and `removes` with their paths, if `step` is a command."""
     if not traits_of(step.action).runs_command or step.verdict is Verdict.FAILURE:
         return
     arguments = step.arguments or {}
@@ -46,6 +46,12 @@ def command_paths_of(stack: str, host: str, step: Step, secrets: SecretTexts) ->
             continue
         if short_name(step.action) != "script" and not path.startswith(("~", "$")):
             path = posixpath.join(str(arguments.get("chdir") or ""), path)
+        yield option, path
+
+
+def command_paths_of(stack: str, host: str, step: Step, secrets: SecretTexts) -> Iterator[CommandPath]:
+    """Yield the paths that decide whether `step` runs, if it is a command."""
+    for option, path in deciding_paths(step):
         is_secret = step.private or holds_secret(path, secrets)
         task = secrets.mask(step.name)
         yield CommandPath(stack, host, step.scope or host, dumps(step.route), task, option, "" if is_secret else path)

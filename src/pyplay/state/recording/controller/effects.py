@@ -20,7 +20,7 @@ from pyplay.ledger.observed_files import ObservedFiles
 from pyplay.ledger.prefetch import in_groups, with_documents
 from pyplay.state.calls.secrecy import holds_secret
 from pyplay.state.plan.model.reports import paths_used, task_place
-from pyplay.state.recording.controller.done_commands import command_paths_of
+from pyplay.state.recording.controller.done_commands import deciding_paths
 from pyplay.state.recording.worker.attachments import notes_of, steps_of
 lazy from pyplay.ledger.claims import Report
 lazy from pyplay.ledger.store.sql import Ledger
@@ -88,14 +88,13 @@ class NewEffects:
             traits = traits_of(step.action)
             if traits.runs_command or (traits.is_third_party and not step.managed):
                 reports = observed[step.address, step.key]
-                files = dict(self._files(result.host, step, reports))
+                files = dict(self._files(step, reports))
                 if files or (step.irreversible and not _restarts(step)):
                     self._add_effect(result, step, reports, files.values())
 
-    def _files(self, host: str, step: Step, reports: Sequence[Report]) -> Iterator[tuple[str, EffectFile]]:
-        for named in command_paths_of(self._view.stack, host, step, self._project.secrets):
-            if named.option == "creates" and named.path:
-                yield named.path, EffectFile(named.path)
+    def _files(self, step: Step, reports: Sequence[Report]) -> Iterator[tuple[str, EffectFile]]:
+        for path in (path for option, path in deciding_paths(step) if option == "creates"):
+            yield path, EffectFile(path, is_hidden=step.private or holds_secret(path, self._project.secrets))
         for report in reports:
             path, before = report.key.identity, report.resource.before
             if before is None or not step.keywords.handler:  # a handler brings the files that it changes up to date
@@ -109,7 +108,9 @@ class NewEffects:
         if task.address != step.address:  # the step is of a lifecycle action
             return
         machine = step.scope or result.host
-        items = result.attachments.loop_items
+        # With `command: "{{ item }}"`, another item is only an edit of the task.
+        is_command_list = step.key[1:-1] in (step.arguments or {}).values() and traits_of(step.action).runs_command
+        items = () if is_command_list else result.attachments.loop_items
         key = step.key if items else Address(step.address).include_key
         is_secret = step.secret or any(each.claim.secret for each in reports) or holds_secret([key], secrets)
         place = f"item {step.item + 1} of the loop at {task_place(step).partition(', item ')[0]}" if items else ""

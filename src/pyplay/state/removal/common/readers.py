@@ -1,6 +1,7 @@
 """Find the steps that read a path which a prune changes, as `assemble` reads each file of its directory."""
 
 import posixpath
+import re
 from collections.abc import Collection, Iterable, Iterator
 from fnmatch import fnmatchcase
 
@@ -8,10 +9,12 @@ from pyplay.language.playbook.action_table import traits_of
 from pyplay.ledger.model import Key
 from pyplay.report.shown import join_names
 from pyplay.state.plan.model.basis import planned_hosts
+from pyplay.state.plan.model.read_only_tasks import only_reads
 from pyplay.state.plan.model.removals import Removal
 from pyplay.state.plan.model.reports import paths_used
 from pyplay.state.plan.model.steps import Plan, Step, Verdict
-from pyplay.state.removal.common.paths import is_within
+
+_OUTPUT = re.compile(r"""(?<![>&\d])>\s*['"]?(/(?!dev/)[^\s'"|;&<>]+)['"]?""")
 
 
 class ChangedPaths:
@@ -22,7 +25,10 @@ class ChangedPaths:
         self._trees: set[tuple[str, str]] = set()  # the directories above them, each with a trailing slash
         for removal in removals:
             if removal.changes:
-                self.add(removal.key.scope, (removal.key.id.file, *(link.path for link in removal.own_links)))
+                self.add(
+                    removal.key.scope,
+                    (removal.key.id.file, *(link.path for link in removal.own_links if not link.may_move)),
+                )
 
     def __bool__(self) -> bool:
         return bool(self._paths)
@@ -45,29 +51,23 @@ class ChangedPaths:
             return not self._trees.isdisjoint(trees) or self.are_among(machine, paths_used(step))
         if traits.runs_command or traits.reads:
             has_run = step.verdict is not Verdict.NONE or not step.resources  # `creates` may have kept it from that
-            return has_run and self.are_among(
-                machine, paths_used(step), only_reads=step.harmless and traits.runs_command
-            )
-        for resource in (*step.resources, *step.outlook.preview):
-            others = (path for path in resource.reads if path.rstrip("/") != resource.id.identity)
-            reads = [(machine, path) for path in others] if resource.id.kind == "path" else []
-            if not (self._paths.isdisjoint(reads) and self._trees.isdisjoint(reads)):
+            return has_run and self.are_among(machine, paths_used(step), or_directory=traits.runs_command)
+        for resource in (each for each in (*step.resources, *step.outlook.preview) if each.id.kind == "path"):
+            reads = [(machine, path) for path in resource.reads if path.rstrip("/") != resource.id.identity]
+            is_file = (resource.after or {}).get(
+                "type"
+            ) != "directory"  # the copy of a tree keeps what its source loses
+            if not self._paths.isdisjoint(reads) or (is_file and not self._trees.isdisjoint(reads)):
                 return True
         return False
 
-    def are_among(self, machine: str, named: Collection[str], *, only_reads: bool = False) -> bool:
-        """Whether a command whose line has the `named` paths and patterns reads one of the paths.
-
-        Their directory counts if the command `only_reads`, or also names a file elsewhere, which it may be writing.
-        """
-        for path in (path for own_machine, path in self._paths if own_machine == machine):
-            directory = posixpath.dirname(path)
-            if any(fnmatchcase(path, pattern) for pattern in named):
-                return True
-            others = (each for each in named if not (is_within(each, directory) or "bin/" in each))
-            if directory in named and (only_reads or any(others)):
-                return True
-        return False
+    def are_among(self, machine: str, named: Collection[str], *, or_directory: bool = False) -> bool:
+        """Whether the `named` paths and patterns have one of the paths, or optionally its directory."""
+        paths = (path for own_machine, path in self._paths if own_machine == machine)
+        return any(
+            (or_directory and posixpath.dirname(path) in named) or any(fnmatchcase(path, each) for each in named)
+            for path in paths
+        )
 
     def readers_in(self, plan: Plan) -> Iterator[tuple[str, Step]]:
         """Yield the steps of `plan` that read one of the paths, each with its host. Handlers follow a prune anyway."""
@@ -80,10 +80,32 @@ class ChangedPaths:
 def repetition_note(plan: Plan, removals: Iterable[Removal]) -> Iterator[str]:
     """Yield the line with which a plan announces the tasks that its prune repeats, if there are any."""
     readers = ChangedPaths(removals).readers_in(plan)
-    if names := list(dict.fromkeys(f"'{step.name}'" for _, step in readers)):
+    if names := list(dict.fromkeys(f"'{step.name}'" for _, step in readers if is_repeatable(step))):
         yield f"These tasks read a path that is pruned, and run again with those that need them: {join_names(names)}."
 
 
 def only_looks(step: Step) -> bool:
-    """Whether `step` changes nothing, as `stat` and `find` do. `changed_when: false` is no proof of that."""
-    return step.verdict is Verdict.READ or traits_of(step.action).reads
+    """Whether `step` changes nothing, as `stat` and `ls` do. `changed_when: false` is no proof of that."""
+    traits = traits_of(step.action)
+    return step.verdict is Verdict.READ or traits.reads or only_reads(traits.name, step.arguments or {})
+
+
+def is_repeatable(step: Step) -> bool:
+    """Whether running `step` twice does no more than running it once.
+
+    Of the commands, that is known only of those that read, and at most overwrite one file with what they print.
+    """
+    traits = traits_of(step.action)
+    if only_looks(step) or not (traits.runs_command or step.irreversible or step.verdict is Verdict.ACTION):
+        return True
+    arguments = {
+        name: _OUTPUT.sub("", value) if isinstance(value, str) else value
+        for name, value in (step.arguments or {}).items()
+    }
+    return traits.name == "shell" and only_reads("shell", arguments)
+
+
+def overwritten_by(step: Step) -> list[str]:
+    """Return the files that the command of `step` replaces with `>`."""
+    arguments = (step.arguments or {}) if traits_of(step.action).runs_command else {}
+    return _OUTPUT.findall(str(arguments.get("_raw_params") or arguments.get("cmd") or ""))

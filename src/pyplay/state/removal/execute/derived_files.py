@@ -13,6 +13,7 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple, cast
 
+from pyplay.base.dataclass import replace
 from pyplay.base.source.shapes import is_list, is_map
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address
@@ -22,9 +23,9 @@ from pyplay.resume.journal import names_set_by
 from pyplay.scheduler.context import Observer
 from pyplay.scheduler.forwarding import ForwardingObserver
 from pyplay.state.inspection.observed import effects_by_machine
-from pyplay.state.plan.model.reports import key_of, paths_used
-from pyplay.state.recording.worker.api import steps_of
-from pyplay.state.removal.common.readers import ChangedPaths, only_looks
+from pyplay.state.plan.model.reports import key_of
+from pyplay.state.recording.worker.api import reads_of, steps_of
+from pyplay.state.removal.common.readers import ChangedPaths, is_repeatable, only_looks, overwritten_by
 from pyplay.state.removal.execute.handler_variables import registered_variables
 lazy from pyplay.ledger.kinds.observed import Effect
 lazy from pyplay.scheduler.batch import Batch
@@ -48,6 +49,7 @@ class _Logged(NamedTuple):
     Attributes:
         steps: Its planned and its actual steps.
         reads: The variables that it has read.
+        guards: Those that its conditions have read.
         inputs: Those of them that earlier tasks had set, with their values at that time.
         sets: The variables that it has set.
         outcome: What it has set them to, without what differs in every run.
@@ -56,6 +58,7 @@ class _Logged(NamedTuple):
     task: Task
     steps: tuple[Step, ...]
     reads: frozenset[str]
+    guards: set[str]
     inputs: _Variables
     sets: set[str]
     outcome: object
@@ -83,6 +86,7 @@ class _Repetition:
         of_owners: The results of the tasks that lose a resource. They count as `changed`, for tasks that derive a file.
         final: The variables from before the repetition in the current play.
         handlers: The pending handlers, which wait for the last task.
+        done_roles: The completed roles. They are set aside, since the host would skip their tasks.
     """
 
     def __init__(self, log: Iterable[_Logged], removals: Sequence[Removal], of_owners: set[str]) -> None:
@@ -92,6 +96,7 @@ class _Repetition:
         self.of_owners = of_owners
         self.final: _Variables | None = None
         self.handlers: list[Task] = []
+        self.done_roles = frozenset[object]()
         self.current: _Logged | None = None
         self.has_new_outcome = False
 
@@ -112,6 +117,7 @@ class DerivedFiles:
                 self._planned[host, stable_address(step.address)].append(step)
         self._logs: defaultdict[str, list[_Logged]] = defaultdict(list)
         self._repetitions: dict[str, _Repetition] = {}
+        self._reported: set[tuple[str, Task]] = set()
         self._in_service: Collection[str] = ()
         # By host and address, the recorded effects of commands, each with its machine.
         self._effects: defaultdict[tuple[str, str], list[tuple[str, Effect]]] = defaultdict(list)
@@ -130,7 +136,8 @@ class DerivedFiles:
         inputs = {layer: {name: values[name] for name in reads if name in values} for layer, values in layers.items()}
         planned = (step for step in self._planned[host, stable_address(task.address)] if step.address == task.address)
         steps = () if result.skipped else (*planned, *steps_of(result))
-        logged = _Logged(task, steps, reads, inputs, names_set_by(result), _outcome_of(result), result.skipped)
+        guards = {read.name for _, read in reads_of(result).conditions}
+        logged = _Logged(task, steps, reads, guards, inputs, names_set_by(result), _outcome_of(result), result.skipped)
         self._logs[host].append(logged)
 
     def begin(
@@ -176,8 +183,15 @@ class DerivedFiles:
             return False
         # It may have been skipped by `when: fragments is changed`. A command is then known from its earlier runs.
         effects = self._effects[host, task.address]
-        derives_file = any(each.files or repetition.paths.are_among(machine, each.named) for machine, each in effects)
-        return derives_file or traits.whole_file or traits.name in ("assemble", "find", "set_fact")
+        paths = repetition.paths
+        derives_file = any(
+            each.files or paths.are_among(machine, each.named, or_directory=True) for machine, each in effects
+        )
+        return (
+            (derives_file and not logged.guards.isdisjoint(repetition.of_owners))
+            or traits.whole_file
+            or traits.name in ("assemble", "find", "set_fact")
+        )
 
     def note_result(self, task: Task, result: TaskResult) -> bool:
         """Note what `result` has changed, if its host is repeating tasks. Return whether it is."""
@@ -189,9 +203,7 @@ class DerivedFiles:
             repetition.current.sets.update(names_set_by(result))
         if result.changed:
             for step in (*repetition.current.steps, *steps_of(result)):
-                paths = (
-                    paths_used(step) if traits_of(step.action).runs_command else [each.id.file for each in step.managed]
-                )
+                paths = [*overwritten_by(step), *(each.id.file for each in step.managed)]
                 repetition.written.add(step.scope or result.host, paths)
                 repetition.paths.add(step.scope or result.host, paths)
         return True
@@ -207,16 +219,19 @@ class DerivedFiles:
         tasks: dict[str, Task] = {}
         blocks: dict[Task, Block] = {}
         for host in (host for host in hosts if host in self._repetitions):
-            repetition = self._repetitions[host]
+            repetition, state = self._repetitions[host], batch.iterator.state(host)
             if task := self._advance(batch, host, repetition):
                 tasks[host] = task
-                for handler in batch.iterator.state(host).pending_handlers:
+                repetition.done_roles |= state.done
+                batch.iterator.commit(host, replace(state, done=frozenset()))
+                for handler in state.pending_handlers:
                     repetition.handlers.append(handler)
                     batch.iterator.remove_pending([host], handler)
                 batch.iterator.insert(blocks.setdefault(task, Block(tasks=[task, flush])), {host: (0, 1)})
             else:
+                batch.iterator.commit(host, replace(state, done=state.done | repetition.done_roles))
                 batch.iterator.notify([host], tuple(repetition.handlers))
-                repetition.handlers = []
+                repetition.handlers, repetition.done_roles = [], frozenset()
         batch.define(Block(tasks=[task]) for task in blocks)
         return tasks
 
@@ -232,7 +247,7 @@ class DerivedFiles:
             if (
                 logged.task.play_id == batch.play.id
                 and self._is_outdated(host, repetition, logged)
-                and self._may_repeat(host, logged)
+                and self._may_repeat(host, repetition, logged)
             ):
                 repetition.final = repetition.final or now
                 repetition.current = logged
@@ -253,25 +268,38 @@ class DerivedFiles:
         for layer, values in variables.items():
             batch.context.recorder.write(host, layer, values)
 
-    def _may_repeat(self, host: str, logged: _Logged) -> bool:
-        """Whether `logged` can run now. If it could restart a service on a host that is not drained, report it."""
+    def _may_repeat(self, host: str, repetition: _Repetition, logged: _Logged) -> bool:
+        """Whether `logged` can run now. If it cannot, this says so."""
         task, traits = logged.task, traits_of(logged.task.resolved_action)
+        # A command such as a migration must not run twice, unless its condition asks for that, as a handler's would.
+        is_triggered = not logged.guards.isdisjoint(repetition.of_owners.union(*repetition.changed.values()))
+        if not (is_triggered or all(map(is_repeatable, logged.steps))):
+            self._report_stale(host, logged, "It may not be safe to repeat; the next apply runs it.")
+            return False
         is_harmless = not traits.contacts_host or (logged.steps and all(map(only_looks, logged.steps)))
         writes_file = traits.whole_file or traits.edits_file or traits.name in ("assemble", "file")
         is_in_service = any(map(Address(task.address).is_inside, self._in_service))
-        if not is_in_service or is_harmless or (writes_file and not task.notify):
-            return True
-        entries = self._remover.ledger.find(
-            [key_of(host, step, each) for step in logged.steps for each in step.managed]
-        )
-        files = join_names([entry.label for entry in entries.values()]) or "its work"
-        name = self._remover.project.secrets.mask(task.label)
-        self._remover.reporter.fail()
-        self._remover.reporter.print_line(
-            f"On {host}, the task '{name}' has read a path that is pruned now, so {files} may be out of date. "
-            "Its play is rolling; apply again to repeat it in the host's batch."
-        )
-        return False
+        if is_in_service and not (is_harmless or (writes_file and not task.notify)):
+            self._report_stale(host, logged, "Its play is rolling; apply again to repeat it in the host's batch.")
+            return False
+        return True
+
+    def _report_stale(self, host: str, logged: _Logged, advice: str) -> None:
+        """Name a task that is not repeated. That fails the prune if the task is known to write a file."""
+        if (host, logged.task) in self._reported:
+            return
+        self._reported.add((host, logged.task))
+        remover, steps = self._remover, logged.steps
+        managed = remover.ledger.find([key_of(host, step, each) for step in steps for each in step.managed])
+        files = {entry.label for entry in managed.values()}
+        files.update("(a secret name)" if step.private else path for step in steps for path in overwritten_by(step))
+        for _, effect in self._effects[host, logged.task.address]:
+            files.update("(a secret name)" if file.is_hidden else file.path for file in effect.files)
+        if files:
+            remover.reporter.fail()
+        consequence = f", so {join_names(sorted(files))} may be out of date" if files else ""
+        line = f"On {host}, the task '{logged.task.label}' ran before the prune of a path that it uses{consequence}."
+        remover.reporter.print_line(f"{remover.project.secrets.mask(line)} {advice}")
 
 
 def _inputs_of(logged: _Logged, repetition: _Repetition, final: _Variables) -> _Variables:

@@ -1,7 +1,8 @@
 """Keep a removal from leaving a dangling link in the watched or managed directories.
 
 The probe asks the host which links lead to the paths that go. A link that the playbook's command has created goes with
-its target, as `sites-enabled/blog` does with `sites-available/blog`. Any other link keeps the target.
+its target, as `sites-enabled/blog` does with `sites-available/blog`. Any other link keeps the target, unless
+`--force` removes both.
 """
 
 import posixpath
@@ -79,15 +80,15 @@ class Links:
         for target in targets:
             found = (link for link in target.probe.links if link.path not in managed)
             links = [link._replace(is_hidden=target.entry.is_hidden or link.path in hidden) for link in found]
+            links = [link._replace(may_move=link.path in commanded) for link in links]
             is_unit = _unit_of(target.key.identity) in services  # its links go when the service is disabled
             foreign = [
                 link for link in links if not (link.path in own or (is_unit and _SERVICE_LINK.search(link.path)))
             ]
-            if foreign and not target.force:
+            if foreign and (target.existing or not target.force):
                 _keep(removals, target, foreign)
             elif removals[target.key].changes:
-                going = tuple(link for link in links if link not in foreign)
-                removals[target.key] = replace(removals[target.key], own_links=going)
+                removals[target.key] = replace(removals[target.key], own_links=tuple(links))
 
     def _of_plan(self, scope: str) -> tuple[set[str], set[str]]:
         """Return the paths that the plan's tasks manage in `scope`, and those that its commands are about to act on."""

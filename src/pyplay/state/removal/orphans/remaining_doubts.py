@@ -68,9 +68,7 @@ class RemainingDoubts(UncertainTasks):
 
     def is_decision(self, evaluation: Evaluation) -> bool:
         """Whether all that `evaluation` omits follows from complete configuration."""
-        reads = (
-            evaluation.reads.guards if evaluation.is_skipped and evaluation.reads.guards else evaluation.reads.deciding
-        )
+        reads = (evaluation.reads.guards if evaluation.is_skipped else ()) or evaluation.reads.deciding
         has_doubt = self._doubt_by_evaluation[evaluation] or evaluation in self.withheld
         return not (has_doubt or self._findings_in(reads, evaluation.task) or self._has_state(reads))
 
