@@ -176,11 +176,8 @@ def _with_commands(
     names the file too, which drops the file's claim and leaves it on the host.
     """
     unchanged = (kept for kept in staying if kept.entry.ownership is Ownership.OBSERVED)
-    yield from (
-        kept
-        for kept in unchanged
-        if existing.has(kept.entry) or not is_harmless(remover.ledger, remover.rules.rule, kept.entry)
-    )
+    harmless = partial(is_harmless, remover.ledger, remover.rules.rule)
+    yield from (kept for kept in unchanged if existing.has(kept.entry) or not harmless(kept.entry))
     listed = in_order([kept for kept in staying if kept.entry.ownership is not Ownership.OBSERVED])
     positions = {kept.key.id: position for position, kept in enumerate(listed)}
     entries_by_command = [[kept.entry] for kept in listed]
