@@ -134,7 +134,8 @@ def plan_and_prune(ledger: Ledger, steps: Sequence[Step]) -> int:
         reads=ReadLog(),
     )
     hosts = SimpleNamespace(covers=bool, is_limited=False)
-    remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, hosts=hosts))
+    undescribed = SimpleNamespace(declaration=lambda _: None)
+    remover = cast("Any", SimpleNamespace(project=project, ledger=ledger, hosts=hosts, rules=undescribed))
     view = ScopeClaims(
         PlanCoverage(remover, plan, "s", Trace(remover.project), Git(Repositories("/"), Path("/"), Path("/"))),
         "h",

@@ -7,7 +7,7 @@ Such a task reports no resource, so it has no claim that could end. It gets an `
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
 
 from pyplay.language.playbook.action_table import traits_of
 from pyplay.language.playbook.addresses import Address, stable_address, value_digest
@@ -23,6 +23,7 @@ from pyplay.state.plan.model.reports import paths_used, task_place
 from pyplay.state.recording.controller.done_commands import deciding_paths
 from pyplay.state.recording.worker.attachments import notes_of, steps_of
 lazy from pyplay.ledger.claims import Report
+lazy from pyplay.ledger.resources.declarations import Declarations
 lazy from pyplay.ledger.store.sql import Ledger
 lazy from pyplay.run.project import Project
 lazy from pyplay.state.plan.model.steps import Step
@@ -86,11 +87,19 @@ class NewEffects:
             observed[report.claim.address, report.claim.item].append(report)
         for step in steps_of(result):
             traits = traits_of(step.action)
-            if traits.runs_command or (traits.is_third_party and not step.managed):
+            if traits.runs_command or (traits.is_third_party and not (step.managed or self._is_described(step))):
                 reports = observed[step.address, step.key]
                 files = dict(self._files(step, reports))
                 if files or (step.irreversible and not _restarts(step)):
                     self._add_effect(result, step, reports, files.values())
+
+    @cached_property
+    def _declarations(self) -> Declarations:
+        return Declarations.load(self._project.all_directories)
+
+    def _is_described(self, step: Step) -> bool:
+        """Whether the module has a description. A call without resources then only changes a setting."""
+        return any(map(self._declarations.get, (step.action, *(call.module for call in step.calls))))
 
     def _files(self, step: Step, reports: Sequence[Report]) -> Iterator[tuple[str, EffectFile]]:
         for path in (path for option, path in deciding_paths(step) if option == "creates"):
