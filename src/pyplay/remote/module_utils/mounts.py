@@ -8,6 +8,10 @@ without such mounts pays only for reading the mount table. Without /proc, as on 
 import os
 import select
 
+TYPE_CHECKING = False  # `typing` is slow to import
+if TYPE_CHECKING:
+    from typing import Iterator
+
 LOCAL_FILE_SYSTEMS = (
     "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "bcachefs", "jfs", "reiserfs", "tmpfs", "overlay",
 )  # fmt: skip
@@ -32,7 +36,7 @@ def mount_table() -> "list[tuple[str, str, int]]":
     return table
 
 
-def paths_on_the_way(path: str) -> object:
+def paths_on_the_way(path: str) -> "Iterator[str]":
     """Yield each path that resolving `path` comes to, before it is accessed. Links are followed."""
     names = path.split("/")[::-1]
     position, links = "/" if path.startswith("/") else os.getcwd(), 0

@@ -5,6 +5,10 @@ A *name* is the identity that `resources.yml` gives such a part, without its fil
 
 from pyplay.remote.module_utils.resources import part
 
+TYPE_CHECKING = False  # `typing` is slow to import
+if TYPE_CHECKING:
+    from typing import Iterator
+
 KINDS = ("htpasswd_user", "ini_option", "pam_limit")
 
 
@@ -13,7 +17,7 @@ def without(kind: str, name: str, lines: list) -> list:
     return [line for line, own_name in zip(lines, _names(kind, lines)) if own_name != name]
 
 
-def _names(kind: str, lines: list) -> object:
+def _names(kind: str, lines: list) -> "Iterator[str]":
     """Yield for each line the name of its part."""
     section = ""
     for line in map(str.strip, lines):

@@ -10,6 +10,10 @@ from pyplay.remote.module_utils.mounts import Mounts, paths_on_the_way
 from pyplay.remote.module_utils.undo.context import DONE, LeftInPlace, OpenPath, UndoContext
 from pyplay.remote.module_utils.undo.packing import decode, encode, pack, unpack
 
+TYPE_CHECKING = False  # `typing` is slow to import
+if TYPE_CHECKING:
+    from typing import Any, Callable
+
 _MAX_ENTRIES = 200000
 
 
@@ -54,7 +58,7 @@ def _links_in(trees: list, directories: list, mounts: Mounts) -> list:
     return sorted(links)
 
 
-def undo_with_links(undo: object, context: UndoContext, item: dict) -> object:
+def undo_with_links(undo: "Callable[[UndoContext, dict], object]", context: UndoContext, item: dict) -> object:
     """Call `undo` for `item`. Then remove the links that go with it, or restore those that went with it."""
     links = [[path, text] for path, text in item.get("links") or () if _has_text(context, path, text)]
     if not all(os.access(os.path.dirname(path), os.W_OK) for path, _ in links):
@@ -68,7 +72,8 @@ def undo_with_links(undo: object, context: UndoContext, item: dict) -> object:
     if links and undo_data is not None:
         undo_data["linked"] = pack(encode(json_text.write(links, str)))
     if item.get("returns") and item["kept"].get("linked") and not context.check:
-        for path, text in json_text.read(decode(unpack(item["kept"]["linked"]))):
+        saved: "Any" = json_text.read(decode(unpack(item["kept"]["linked"])))
+        for path, text in saved:
             with OpenPath(context, path) as link:
                 if link.parent is not None and link.file_stat is None:
                     os.symlink(text, link.name, dir_fd=link.parent)
