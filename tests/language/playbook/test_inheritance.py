@@ -93,6 +93,6 @@ def test_an_import_hands_its_keywords_down(project: Project) -> None:
     ]
 
 
-def test_an_empty_keyword_counts_as_unset(project: Project) -> None:
+def test_an_empty_keyword_drops_the_inherited_value(project: Project) -> None:
     found = project.tasks("- block:\n    - ping:\n      become:\n      when:\n  become: true")
-    assert (found[0].become, found[0].when) == (True, ())
+    assert (found[0].become, found[0].when) == (False, ())
