@@ -39,7 +39,7 @@ def test_later_plans_count_them_until_they_are_removed(pyplay):
     assert (
         later.code,
         "4 resources remain on the hosts, but no task declares them" in later.out,
-        "t/found" in later.out,
+        "t/found" in later.out.partition("Orphans that still grant access")[0],
     ) == (
         0,
         True,

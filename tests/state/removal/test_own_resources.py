@@ -84,14 +84,14 @@ def test_a_task_that_has_moved_to_another_server_removes_nothing_there(pyplay, p
     (pyplay.root / "one/shop").touch()
     prune(thing("two", task="Shop"))
     prune(thing("one", task="Shop"))
-    assert "may have had another value for one of socket, SOCKET" in prune()
+    assert "may have had another value for one of socket, SOCKET" in prune(code=2)
     assert things(pyplay) == ["one/shop", "two/shop"]
 
 
 @pytest.mark.full
 def test_an_option_that_is_not_known_keeps_the_resource_unless_it_is_forced(pyplay, run, prune):
     assert "cannot be undone" in prune(thing("one", everywhere="yes"))
-    assert "with the option everywhere" in prune()
+    assert "with the option everywhere" in prune(code=2)
     assert things(pyplay) == ["one/shop"]
     run("destroy", "site.yml", "--force", "--only", "localhost:thing:shop")
     assert things(pyplay) == []
@@ -103,7 +103,7 @@ def test_each_item_of_a_list_is_removed_by_itself_if_the_task_has_created_it(pyp
     prune(thing("one", "a,b,c,d"))
     prune(thing("one", "a,b"))
     assert things(pyplay) == ["one/a", "one/b"]
-    prune()
+    prune(code=2)
     assert things(pyplay) == ["one/a"]
 
 
@@ -120,7 +120,7 @@ def test_a_file_that_a_command_has_written_gets_no_wider_mode(pyplay, run, prune
         {"name": "Unseen", "shell": "umask 022; cd ROOT/two; echo key | tee key >old"},
         {"file": {"path": "ROOT/{{ item }}", "mode": "0600"}, "loop": paths},
     )
-    text = run(*command, code=2 * ("undo" in command)) if command else prune()
+    text = run(*command, code=2 * ("undo" in command)) if command else prune(code=2)
     assert [(pyplay.root / path).stat().st_mode & 0o777 for path in paths] == [0o600] * 5 + [0o644], text
 
 

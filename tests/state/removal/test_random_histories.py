@@ -155,6 +155,13 @@ class History(RuleBasedStateMachine):
         assert counted(done.out, "Applied:", "created", "updated") + sum(reverted[2:]) == len(changed) - removed
         assert counted(done.out, "Applied:", "created") <= created
 
+    def check_code(self, done):
+        """Check that an apply fails only for naming an orphan, and that the disk then has more than it has written."""
+        names_orphan = "Orphans that still grant access" in done.out
+        assert done.code == (2 if names_orphan else 0)
+        foreign = {name for name, content in self.disk().items() if self.written.get(name) != content}
+        assert not names_orphan or foreign - {f"{host}/list:theirs" for host in HOSTS}
+
     def check_wanted_is_kept(self, changed, wanted):
         lost = [name for name in wanted if name in changed and changed[name][1] is None]
         assert not lost, f"the project still asks for {lost}"
@@ -201,7 +208,7 @@ class History(RuleBasedStateMachine):
             return
         wanted = self.project.wants(stack)
         self.read[stack] = self.inputs(stack).sources() - {stack}
-        assert done.code == 0
+        self.check_code(done)
         disk, applied = self.disk(), {name for name in wanted if name in changed or not self.project.is_guarded(name)}
         assert wanted.keys() <= disk.keys()
         assert {name: disk[name] for name in applied} == {name: wanted[name] for name in applied}
@@ -288,7 +295,7 @@ class History(RuleBasedStateMachine):
             self.applied(stack)
             words = "apply", stack, "--auto-approve", "--prune", "--max-prune=0"
             done, _ = self.observe_apply(stack, partial(command, *words, checkout=checkout), older)
-        assert done.code == 0
+        self.check_code(done)
 
     @rule(changes=CHANGES, stack=STACKS)
     def apply_a_saved_plan_after_a_revert(self, changes, stack):
@@ -298,7 +305,8 @@ class History(RuleBasedStateMachine):
         planned, self.project = self.project, replace(reverted, added=self.project.added)
         self.applied(stack)
         done, _ = self.observe_apply(stack, partial(self.pyplay, "apply", "old.plan"), planned)
-        assert done.code in (0, 6)
+        if done.code != 6:
+            self.check_code(done)
 
     @rule(changes=CHANGES, stack=STACKS, accident=st.sampled_from(ACCIDENTS))
     def prune_in_an_accident(self, changes, stack, accident):
