@@ -240,7 +240,8 @@ def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pypl
     play(pyplay)
     said = apply(pyplay, "--prune", code=2)
     of_role, of_task = sorted(advice(said), key=len, reverse=True)
-    assert (f"'info root' in {pyplay.root}/t/table" in of_role, said.count("pyplay destroy")) == (True, 1)
+    assert f"'info root' in {pyplay.root}/t/table" in of_role
+    assert "pyplay destroy" not in said.partition("Orphans that still grant access")[0]
     assert (of_role.endswith("(role mail)."), of_task.endswith("(task 'other').")) == (True, True)
     assert files(pyplay) == before
     apply(pyplay)

@@ -4,10 +4,11 @@ A command is skipped once its work is done, and a loop may list only what a host
 """
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
 from pyplay.base.dataclass import replace
+from pyplay.base.source.read_log import VARIABLE
 from pyplay.language.playbook.addresses import stable_address
 from pyplay.ledger.kinds.observed import Effect
 from pyplay.ledger.model import ACTION, Key, LedgerEntry
@@ -93,7 +94,9 @@ class GoneTasks:
         findings, items = doubts.findings_of_loop(evaluation), evaluation.loop_items
         if findings is None or effect.item in items:
             return False
-        sources = [self._trace.by_host[effect.host].get(address) for address in findings - {evaluation.task.address}]
+        on_host = self._trace.by_host[effect.host]
+        findings -= {evaluation.task.address, *_other_registrations(evaluation, on_host.values())}
+        sources = [on_host.get(address) for address in findings]
         for source in sources:
             if source is None or source.task.loop is None or doubts.findings_of_loop(source) is None:
                 return False
@@ -113,3 +116,11 @@ class GoneTasks:
         return with_files(
             ended, lambda left, file: file.path not in created and (left.is_dropped or file.path not in managed)
         )
+
+
+def _other_registrations(looped: Evaluation, evaluations: Iterable[Evaluation]) -> set[str]:
+    """Return the addresses of the tasks that register a name which the loop of `looped` reads from another task."""
+    names = {read.name for read in looped.reads.loop if read.kind == VARIABLE}
+    tasks = [evaluation.task for evaluation in evaluations]
+    latest = {task.register: task for task in tasks[: tasks.index(looped.task)]}
+    return {task.address for task in tasks if task.register in names and task is not latest.get(task.register)}
