@@ -43,9 +43,9 @@ OTHER_OWN_VARIABLES = frozenset(
         # pyplay sets these for programs that it starts, and that may start it again
         *("ASKPASS", "BLOBS", "CHANNEL", "CREATE_BEFORE_DESTROY", "RESPAWNED", "SERVER", "TOKEN"),
         # its own tests read these
-        *("AGREED", "ANSIBLE_WHEEL", "CI_CACHE", "CLOUDS", "COLD_STARTS", "DEADLINE", "EXAMPLES", "GITEA", "LAB"),
-        *("NETWORK_COLLECTIONS", "OLD_ORACLE", "OPENTOFU", "ORACLE", "ORACLE_COLLECTIONS", "PULP", "PYTHONS"),
-        *("REQUIRE_ALL", "SEED", "TERRAFORM", "TOOLS", "WRITE_DOCS"),
+        *("AGREED", "ANSIBLE_WHEEL", "CI_CACHE", "CLOUDS", "COLD_STARTS", "DEADLINE", "EXAMPLE_PACKAGES", "EXAMPLES"),
+        *("GITEA", "LAB", "NETWORK_COLLECTIONS", "OLD_ORACLE", "OPENTOFU", "ORACLE", "ORACLE_COLLECTIONS", "PULP"),
+        *("PYTHONS", "REQUIRE_ALL", "SEED", "TERRAFORM", "TOOLS", "WRITE_DOCS"),
     )
 )
 """The `PYPLAY_…` variables that something reads, but that are not settings."""
