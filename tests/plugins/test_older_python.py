@@ -129,6 +129,28 @@ def test_a_local_module_has_a_process_pool(pyplay):
 
 
 @pytest.mark.long
+def test_a_signal_ends_the_child_of_a_module_however_early_it_comes(pyplay):
+    module = """
+        import os, signal, time
+        from ansible.module_utils.basic import AnsibleModule
+        module, statuses = AnsibleModule({}), set()
+        for _ in range(20):
+            if not (pid := os.fork()):
+                time.sleep(5)
+                os._exit(0)
+            os.kill(pid, signal.SIGTERM)
+            statuses.add(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
+        module.exit_json(statuses=sorted(statuses))
+    """
+    pyplay.write({"library/forks.py": module})
+    done = pyplay.play("""
+        - {forks: {}, register: forks}
+        - assert: {that: "forks.statuses == [-15]"}
+    """)
+    assert done.code == 0, done.out
+
+
+@pytest.mark.long
 def test_a_filter_copies_data_that_holds_macros(pyplay):
     pyplay.write({
         "filter_plugins/copies.py": """

@@ -11,6 +11,7 @@ import json
 import locale
 import os
 import platform
+import posix
 import pwd
 import re
 import select
@@ -361,8 +362,9 @@ class AnsibleModule(FileAttributes):
             os.environ.update(process.locale_fallback())
 
     def _catch_signals(self):
-        signal.signal(signal.SIGTERM, _exit_on_signal)
-        signal.signal(signal.SIGHUP, _exit_on_signal)
+        for number in _ENDING_SIGNALS:
+            signal.signal(number, _exit_on_signal)
+        os.fork = _fork
 
     def _at_exit(self, function, *args):
         atexit.register(function, *args)
@@ -775,8 +777,24 @@ class AnsibleModule(FileAttributes):
         return " ".join(shlex.quote(word) for word in printable)
 
 
+_ENDING_SIGNALS = (signal.SIGTERM, signal.SIGHUP)
+
+
 def _exit_on_signal(number, frame):  # the signature of a signal handler
     raise SystemExit(128 + number)
+
+
+def _fork() -> int:
+    """Fork a child without `_exit_on_signal`, which may miss the SIGTERM that a process pool sends and waits for."""
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, _ENDING_SIGNALS)
+    try:
+        pid = posix.fork()
+        for number in _ENDING_SIGNALS:
+            if pid == 0 and signal.getsignal(number) is _exit_on_signal:
+                signal.signal(number, signal.SIG_DFL)
+        return pid
+    finally:
+        signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
 def _remove_own_directory(path, owner):
