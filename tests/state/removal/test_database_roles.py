@@ -79,7 +79,7 @@ def test_grants_and_memberships_are_revoked_and_restored(pyplay):
         def task(name, module, arguments, **keywords):
             return {"name": name, f"community.postgresql.postgresql_{module}": login | arguments, **keywords}
 
-        def prune(users, groups):
+        def prune(users, groups, *more):
             each = {"roles": "{{ item }}", "privs": "SELECT"}
             future = {"type": "default_privs", "objs": "TABLES", "target_roles": "shop,billing"}
             tasks = [
@@ -87,6 +87,7 @@ def test_grants_and_memberships_are_revoked_and_restored(pyplay):
                 task("Groups", "membership", {"groups": groups, "users": users}),
                 task("Tables", "privs", each | {"objs": "orders,carts"}, loop=users[1:]),
                 task("Future tables", "privs", each | future, loop=users[1:]),
+                *more,
             ]
             write(pyplay, {"tasks": tasks, "vars": {"ansible_python_interpreter": sys.executable}})
             apply(pyplay, "-ia,", "--prune")
@@ -106,3 +107,5 @@ def test_grants_and_memberships_are_revoked_and_restored(pyplay):
         database.execute("drop table carts")
         prune(["ann"], ["shop"])
         assert not database.execute("select from pg_roles where rolname = 'bob'").fetchall()
+        prune(["ann"], ["billing"], task("Moved", "privs", {"type": "group", "objs": "shop", "roles": "ann"}))
+        assert memberships() == ["billing:ann", "shop:ann"]

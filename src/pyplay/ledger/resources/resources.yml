@@ -314,6 +314,7 @@ pyplay_resources:
     replicated: true
     place: *postgresql_place
     harmless: [*postgresql_login, *postgresql_tls, grant_option|admin_option, fail_on_role]
+    actions: {type: [group]}  # it grants a membership, which may be an orphan of postgresql_membership
     # Grants overlap, so revoking one could take a privilege that another task grants to a role which stays.
     undo: {remove: {state: absent, fail_on_role: false}, only_with: postgresql_role}
   community.postgresql.postgresql_schema:
