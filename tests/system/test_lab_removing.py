@@ -119,9 +119,9 @@ def test_a_pruned_virtual_host_is_no_longer_served(lab) -> None:
 
 
 def test_existing_resources_go_by_name_but_not_those_of_packages(lab) -> None:
-    def pyplay(*words: str) -> str:
+    def pyplay(*words: str, code: int = 0) -> str:
         run = lab.pyplay(*words, "-i", lab.inventory(hosts="h3"), "--auto-approve")
-        assert run.code == 0, run.out + run.err
+        assert run.code == code, run.out + run.err
         return run.out
 
     def write_play(*tasks: dict) -> None:
@@ -136,12 +136,12 @@ def test_existing_resources_go_by_name_but_not_those_of_packages(lab) -> None:
     pyplay("apply", "site.yml")
     write_play()
     names = "/etc/issue", "/etc/issue.net", "/etc/own", "*:package:hello"
-    said = pyplay("apply", "site.yml", *(f"--prune-existing={name}" for name in names))
+    said = pyplay("apply", "site.yml", *(f"--prune-existing={name}" for name in names), code=2)
     assert "it belongs to the package base-files" in said
     state = "cat /etc/issue /etc/issue.net; ls /etc/own /usr/bin/hello /usr/bin/tree 2>/dev/null; true"
     assert lab.exec("h3", state) == f"{issue}x/usr/bin/tree\n"
     assert lab.pyplay("ledger", "own", "*:/etc/issue.net").code == 0
-    assert "it belongs to the package base-files" in pyplay("apply", "site.yml", "--prune")
+    assert "it belongs to the package base-files" in pyplay("apply", "site.yml", "--prune", code=2)
 
 
 def test_a_host_that_has_left_the_inventory_is_reached_at_its_recorded_address(lab) -> None:
@@ -175,10 +175,10 @@ def test_an_undo_restores_a_file_that_the_script_of_its_package_creates(lab) -> 
 
 
 def test_a_file_that_a_package_generates_stays_while_its_service_is_managed(lab) -> None:
-    def table_after(tasks: str, *options: str) -> str:
+    def table_after(tasks: str, *options: str, code: int = 0) -> str:
         lab.write("site.yml", f"- {{hosts: all, become: true, gather_facts: false, tasks: [{tasks}]}}")
         run = lab.pyplay("apply", "site.yml", "-i", lab.inventory(hosts="h3"), "--auto-approve", *options)
-        assert run.code == 0, run.out + run.err
+        assert run.code == code, run.out + run.err
         return lab.exec("h3", "cat /etc/table 2>/dev/null; true")
 
     lab("reset", "h3")
@@ -187,7 +187,7 @@ def test_a_file_that_a_package_generates_stays_while_its_service_is_managed(lab)
     lab.exec("h3", MAILER.replace("dpkg-deb", with_unit) + "; systemctl start mailer", check=True)
     service = "{name: Mail service, service: {name: mailer, state: started}}"
     table_after(service + ", {name: Mail table, copy: {dest: /etc/table, content: ours}}")
-    assert table_after(service, "--prune-existing=/etc/table") == "ours"
+    assert table_after(service, "--prune-existing=/etc/table", code=2) == "ours"
     assert table_after("", "--prune-existing=/etc/table") == ""
 
 

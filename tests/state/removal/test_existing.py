@@ -245,7 +245,7 @@ def test_a_default_prune_has_one_line_for_a_role_and_its_option_works_later(pypl
     assert (of_role.endswith("(role mail)."), of_task.endswith("(task 'other').")) == (True, True)
     assert files(pyplay) == before
     apply(pyplay)
-    apply(pyplay, "--prune-existing=mail")
+    apply(pyplay, "--prune-existing=mail", code=2)  # the file of the task remains
     assert (files(pyplay), (pyplay.root / "reloaded").exists()) == ({"other": "x", "table": "theirs\n"}, True)
     assert pyplay("undo", "last", "--auto-approve").code == 0
     assert files(pyplay) == before

@@ -246,9 +246,13 @@ class _AccessSearch:
                 removable[bool(with_data)] += (*dependents, trial.entry)
                 if with_data:
                     yield f"Removing {name} also deletes {join_names(list(map(describe, with_data)))}, which needs it."
+        # Each resource is in one command only, since the second would fail for what the first has removed.
+        with_others = {entry.key for entry in removable[True]}
+        removable[False] = [entry for entry in removable[False] if entry.key not in with_others]
         for needs_data_option, entries in removable.items():
-            command = destroy_command(replace(request, with_data=needs_data_option), self._keys_of(entries))
-            yield f"To remove: {command} {FORCE}"
+            if entries:
+                command = destroy_command(replace(request, with_data=needs_data_option), self._keys_of(entries))
+                yield f"To remove: {command} {FORCE}"
         revoked = [LedgerEntry(key=membership_key(each.entry, group)) for each in trials for group in each.revoked]
         if memberships := self._keys_of(revoked):
             options = shlex.join(word for key in memberships for word in ("--prune-existing", key))
