@@ -63,7 +63,7 @@ def test_a_dead_service_is_drift_after_a_failed_apply_and_not_after_its_handler_
     run(lab, "apply site.yml --auto-approve -esetting=good")
 
     write(lab, {"copy": {"dest": "/etc/other", "content": "x"}}, handlers=others)
-    run(lab, "apply site.yml --prune --auto-approve")
+    assert "service own.service." in run(lab, "apply site.yml --prune --auto-approve", code=2)  # it still runs
     lab.exec(HOST, "systemctl disable --now own", check=True)
     run(lab, "drift")
 

@@ -409,7 +409,7 @@ def test_prune_and_destroy_leave_observed_files(pyplay, etc, command):
     applied = snapshot(etc)
     del applied["managed"]
     write_play(pyplay, etc, {"ping": None})
-    run(pyplay, *command)
+    assert "what the task 'Configure' changed" in run(pyplay, *command, code=2 if "--prune" in command else 0)
     assert snapshot(etc) == applied
 
 

@@ -82,7 +82,7 @@ def test_runs_accept_only_their_own_changes(pyplay, etc):
     for tasks, options, code in [
         ((copy("a", "new\n"), copy("b"), line, shell("date +%N >>zone/a")), (), 0),
         ((copy("a", "new\n"), copy("c"), shell("touch zone/b; false")), (), 2),
-        ((copy("a", "new\n"), copy("d")), ("--prune",), 0),
+        ((copy("a", "new\n"), copy("d")), ("--prune",), 2),  # what the command wrote is left
     ]:
         apply(pyplay, *tasks, options=options, code=code)
         assert unmanaged(pyplay) == by_hand

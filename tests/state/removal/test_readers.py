@@ -86,7 +86,7 @@ def test_the_mode_returns_only_with_the_playbooks_earlier_text(pyplay, file, cas
         release(pyplay, *tasks)
     done = revert(pyplay, command)
     expected = (PUBLIC, 0o644) if command in ("undo", "rollback") else (SECRET, 0o600)
-    assert (done.code, state(file)) == (0, expected), done
+    assert (done.code, state(file)) == (2 if command == "prune" else 0, expected), done
 
 
 @pytest.mark.long

@@ -29,6 +29,7 @@ type SecretsIn = Callable[[str], Collection[str]]
 
 _WORD = re.compile(r"""[^\s=:"']+""")
 _HAS_VALUE = re.compile(r"(?!\s*[#;]).*\w")  # unlike a comment, a blank line or a brace
+_UNSET = re.compile(r"(?i)\b(none|null|false)\b")  # these mean the same as an empty value
 
 
 def with_changed_secrets(remover: Remover, removals: Sequence[Removal]) -> set[Key]:
@@ -118,7 +119,7 @@ def changed_secret_lines(now: str, former: str, written: Collection[str], secret
         # A vault also holds plain words and paths, which any file may have.
         if any(secret not in now and is_secret(secret, Hint.MENTION, ()) for secret in secrets_in(line)):
             return True
-        return bool(_HAS_VALUE.match(line)) and not labels.isdisjoint(_labels_in(line))
+        return bool(_HAS_VALUE.match(line)) and not labels.isdisjoint(_labels_in(_UNSET.sub("", line)))
 
     return set(filter(has_changed_secret, former_lines.difference(now.splitlines())))
 
