@@ -188,7 +188,7 @@ def test_a_file_that_a_package_generates_stays_while_its_service_is_managed(lab)
     service = "{name: Mail service, service: {name: mailer, state: started}}"
     table_after(service + ", {name: Mail table, copy: {dest: /etc/table, content: ours}}")
     assert table_after(service, "--prune-existing=/etc/table", code=2) == "ours"
-    assert table_after("", "--prune-existing=/etc/table") == ""
+    assert table_after("", "--prune-existing=/etc/table", code=2) == ""  # the service is left running
 
 
 def test_an_existing_user_goes_with_its_own_group_unless_a_file_needs_that(lab) -> None:
