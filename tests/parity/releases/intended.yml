@@ -40,3 +40,11 @@
   - reason: A plan hides the digest of a line in a private file, so the same work has another name.
     case: lineinfile
     lines: '^only the new plan has .*#line:\(hidden\)$'
+0.12.0:
+  - reason: Without local_follow, the copy of a remote directory skips the links that an existing directory lacks.
+    case: '^copy: (?!.*"local_follow").*"remote_src": true.*ln -s'
+    lacks: '\./t/l[df]: l .*'
+  - reason: With local_follow, the copy of a linked file gets the default mode.
+    case: '^copy: (?=.*"local_follow": true).*"remote_src": true.*ln -s'
+    has: '\./t/lf: f 644 .*'
+    lacks: '\./t/lf: f 750 .*'
