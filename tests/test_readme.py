@@ -13,7 +13,7 @@ TOP = Path(__file__).parents[1]
 
 
 def commands_after(heading: str) -> str:
-    block = re.search(rf"^{heading}\n\n((?: {{4}}.*\n)+)", (TOP / "README.md").read_text("utf-8"), re.MULTILINE)
+    block = re.search(rf"^{heading}\b.*:\n\n((?: {{4}}.*\n)+)", (TOP / "README.md").read_text("utf-8"), re.MULTILINE)
     assert block, heading
     return block[1]
 
@@ -25,7 +25,7 @@ def test_a_new_user_can_type_the_commands(tmp_path):
     checkout.mkdir()
     (checkout / "Makefile").symlink_to(TOP / "Makefile")
     # The targets run the tests themselves, so this only checks that they exist.
-    script = 'make() { grep -q "^$1:" Makefile; }\n' + commands_after("Run it:") + commands_after("Test it:")
+    script = 'make() { grep -q "^$1:" Makefile; }\n' + commands_after("Run it") + commands_after("Test it")
     environ = {"PATH": path_with_pyplay(), "HOME": str(tmp_path)}
     with EmulatedTerminal(["bash", "-ec", script], checkout, environ) as terminal:
         terminal.wait_for("Type 'yes' to confirm")

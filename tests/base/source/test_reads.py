@@ -52,6 +52,8 @@ GENERAL = {
     "commands/rollback_logins.py": "the names of option_sources.CONNECTION_VARIABLES, before any task has run",
     "state/recording/worker/holding.py": "the magic variables with the hosts of a play and of a batch",
     "commands/doctor/examine.py": "a host's connection and become method, only to report them",
+    "commands/doctor/differences.py": "what templates name, only to report a difference",
+    "language/templating/errors.py": "playbook_dir and inventory_dir, only for a hint",
     "scheduler/graph/preview.py": "what templates name",
     "language/templating/accumulation.py": "what templates name",
     "language/templating/context.py": "what templates name",

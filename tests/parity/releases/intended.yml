@@ -48,3 +48,7 @@
     case: '^copy: (?=.*"local_follow": true).*"remote_src": true.*ln -s'
     has: '\./t/lf: f 644 .*'
     lacks: '\./t/lf: f 750 .*'
+  - reason: Without chdir, pip runs in /tmp.
+    case: '^pip: (?!.*"chdir")'
+    has: '\./calls:( size=\d+|\d+:.* /tmp)'
+    lacks: '\./calls:( size=\d+|\d+:.* \$PKI/project)'
