@@ -197,7 +197,11 @@ def test_no_part_of_a_canary_is_shown_or_stored(pyplay, numbers, last):
         if example.way in WHOLE_FILE and example.new:
             example.check_diff(diffs[example.name])
     run("site.yml --check --diff", ANSIBLE_STDOUT_CALLBACK="json")
-    written += run("apply saved.plan --diff -vvv" if last == "apply" else "site.yml --diff -vvv")
+    if last == "apply":
+        written += run("apply saved.plan --diff -vvv", codes=(0, 2))  # it leaves what the regular run created
+        assert set(re.findall(r" failed=(\d+) ", written)) == {"0"}
+    else:
+        written += run("site.yml --diff -vvv")
     assert "+++ after" in run("runs show --diff")
     recorded = re.findall(r"Recorded as run ([\w-]+)", written)
     for command in (f"undo {recorded[:2][-1]}", "destroy site.yml"):

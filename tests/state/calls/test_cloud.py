@@ -97,10 +97,13 @@ def repair(aws, vpc, instance):
     assert (aws.vpcs(), aws.instances()) == before
 
 
-def replace_the_group(aws, vpc, _instance):
+def replace_the_group(aws, vpc, instance):
     before = aws.vpcs(), aws.instances()
     aws.write(*network(group="www"))
-    assert "+ aws_security_group www (new)" in aws.run("apply", "--prune")
+    shown = aws.run("apply", "--prune", code=2)  # the plan cannot tell that the instance leaves the old group
+    assert "+ aws_security_group www (new)" in shown
+    assert f"change the task of aws_instance {instance}" in shown
+    assert "To remove:" not in shown
     aws.run("apply", "--prune")
     groups = aws.ec2.describe_security_groups(Filters=[{"Name": "vpc-id", "Values": [vpc]}])["SecurityGroups"]
     assert sorted(each["GroupName"] for each in groups) == ["default", "www"]
@@ -138,7 +141,9 @@ def test_only_what_pyplay_created_and_no_task_manages_is_removed(aws):
     aws.run("apply")
     [ours] = aws.instances().keys() - {theirs}
     aws.write(machine("web", "Renamed task"))
-    aws.run("apply", "--prune")
+    assert f"To stop tracking: pyplay ledger forget --stack site.yml amazon.aws:aws_instance:{theirs}" in aws.run(
+        "apply", "--prune", code=2
+    )
     assert aws.instances().keys() == {theirs, ours}
 
     aws.ec2.terminate_instances(InstanceIds=[ours])

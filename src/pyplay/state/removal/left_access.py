@@ -217,11 +217,10 @@ class _AccessSearch:
         return replace(removal, existing=entry.key.kind == "path" and entry.ownership is not Ownership.OWNED)
 
     def _declared_dependent(self, trial: Removal) -> str:
-        """Return the name of a declared resource that needs the resource of `trial`, or ""."""
+        """Return the name of a resource that needs the resource of `trial`, and that a task may declare, or ""."""
         claim = self._removals.get(trial.key, trial).new_claim or trial.claim
-        keys = [Key(trial.key.scope, *each) for each in claim.along]
-        keys += (each.key for each in self._dependents[trial.key])
-        declared = [key for key in keys if key in self._declared]
+        declared = [key for each in claim.along if (key := Key(trial.key.scope, *each)) in self._declared]
+        declared += (each.key for each in self._dependents[trial.key] if not self._is_staying_orphan(each))
         if not declared:
             return ""
         entry = self._remover.ledger.entries(trial.key.scope).get(declared[0])
