@@ -22,6 +22,7 @@ KNOWN = ("Zq7leaked41", "Zq7fresh42", "localhost")
         pytest.param("b -q Zq7fresh42", "b -v Zq7fresh42", True, set(), id="unchanged in a changed line"),
         pytest.param("w=2\nx=Zq7fresh42", 'w=1\n# x=foobared\nx=""', True, set(), id="a package's default"),
         pytest.param("x=Zq7fresh42", "x=None", True, set(), id="a word for no value"),
+        pytest.param("a.null.x=Zq7fresh42", "a.null.x=old", True, {"a.null.x=old"}, id="such a word in the name"),
         pytest.param("host=db1", "host=localhost", False, set(), id="a plain word of the vault"),
         pytest.param("password required a", "password required b", False, set(), id="no secret"),
     ],

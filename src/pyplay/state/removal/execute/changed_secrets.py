@@ -29,7 +29,7 @@ type SecretsIn = Callable[[str], Collection[str]]
 
 _WORD = re.compile(r"""[^\s=:"']+""")
 _HAS_VALUE = re.compile(r"(?!\s*[#;]).*\w")  # unlike a comment, a blank line or a brace
-_UNSET = re.compile(r"(?i)\b(none|null|false)\b")  # these mean the same as an empty value
+_UNSET = re.compile(r"""(?i)(?<=[\s=:"'])(none|null|false)[\s"']*$""")  # these mean the same as an empty value
 
 
 def with_changed_secrets(remover: Remover, removals: Sequence[Removal]) -> set[Key]:
